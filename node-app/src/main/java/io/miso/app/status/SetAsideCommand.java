@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     name = "set-aside",
     description = {
       "List, restore or discard the values that a node has set aside because a peer may have deleted them.",
-      "Exits with 1 if a NAME is not found, a value was not restored, or a file is damaged. It is safe to repeat."
+      "Exits with 1 if a NAME is not found, a value stays set aside after --restore, or a file is damaged. A repetition counts no value twice, but brings back one that was deleted meanwhile."
     })
 public final class SetAsideCommand implements Callable<Integer> {
   /** Each value of a page may have to wait for its initial fetch. */

@@ -25,7 +25,7 @@ public interface Replication {
       run();
     }
 
-    /** Returns an end that passes false for {@link #unanswered}, and otherwise true. */
+    /** Returns a callback that reports whether the fetch was answered. */
     static FetchEnd reporting(Consumer<Boolean> isAnswered) {
       return new FetchEnd() {
         @Override

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Collected {
   private static final int MAX_STATES = 10_000;
-  private static final long MAX_WEIGHT = 4 * 1024;
+
+  /** Heavier tombstones are not remembered. */
+  public static final long MAX_WEIGHT = 4 * 1024;
 
   /** How long tombstones are remembered, in multiples of the collection time. Peers have dropped them by then. */
   private static final int RETENTIONS = 10;

@@ -32,7 +32,7 @@ public record Restorer(
     BiConsumer<Incoming, Runnable> importer,
     BiConsumer<CrdtKey, FetchEnd> deletions) {
   private static final String UNCONFIRMED =
-      "it was merged, but a node that could delete it again has not confirmed it. Restore again when all peers and the parent are reachable";
+      "it was merged, but a node that could delete it again has not confirmed it. Once all nodes are connected, discard it here if the value is still there, or else restore it again";
 
   /** Creates a restorer that asks no peer for deletions. */
   public Restorer(

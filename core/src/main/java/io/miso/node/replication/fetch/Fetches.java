@@ -142,22 +142,32 @@ public final class Fetches {
         object,
         name,
         select(object.function(), object, name, RestoreMode.ALWAYS).peers(),
-        reachesAllHolders(object, name) ? end : end::unanswered);
+        missesPeer(object.function()) || missesParent(object, name) ? end::unanswered : end);
   }
 
-  private boolean reachesAllHolders(ObjectKey object, String name) {
+  private boolean missesPeer(String function) {
+    return scope.view().get().holdingPeers(function).stream()
+        .map(scope.peers())
+        .anyMatch(peer -> peer == null || !peer.connected);
+  }
+
+  /** A parent that was never reached may hold any name. */
+  private boolean missesParent(ObjectKey object, String name) {
     FunctionView view = scope.view().get();
-    boolean isInParent = view.holdingSites(object, name).stream()
-        .anyMatch(site -> site.key().equals(SiteNames.PARENT));
-    return (!isInParent || !upstream(object.function(), object, name).isEmpty())
-        && view.holdingPeers(object.function()).stream()
-            .map(scope.peers())
-            .allMatch(peer -> peer != null && peer.connected);
+    boolean mayHold = view.hasReachedParent()
+        ? view.holdingSites(object, name).stream()
+            .anyMatch(site -> site.key().equals(SiteNames.PARENT))
+        : view.hasParent();
+    return mayHold && upstream(object.function(), object, name).isEmpty();
   }
 
   /** Like {@link #fetchDeletions}, for a peer of this site, which asks the other peers itself. */
   public void fetchDeletionsOfParent(ObjectKey object, String name, FetchEnd end) {
-    fetchDeletions(object, name, Stream.ofNullable(parent(object, name)).toList(), end);
+    fetchDeletions(
+        object,
+        name,
+        Stream.ofNullable(parent(object, name)).toList(),
+        missesParent(object, name) ? end::unanswered : end);
   }
 
   private void fetchDeletions(

@@ -3,6 +3,7 @@ package io.miso.node.replication.peer;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.node.engine.replica.Published;
+import io.miso.node.engine.tombstone.Collected;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
@@ -24,7 +25,7 @@ public final class DeletionAnswers {
       return false;
     }
 
-    /** See {@link io.miso.node.engine.tombstone.Collected#restorable}. */
+    /** See {@link Collected#restorable}. */
     default Optional<Published> restorableTombstone(CrdtKey key) {
       return Optional.empty();
     }
@@ -64,12 +65,14 @@ public final class DeletionAnswers {
     });
   }
 
-  /** Returns the tombstones under a name. Joins ignore the dropped tombstone of a key that has a replica again, so this does too. */
+  /** Returns the tombstones under a name, and the small replicas, which may contain a deletion too. Joins ignore the dropped tombstone of a key that has a replica again, so this does too. */
   Tombstones of(CrdtAddress address) {
     List<Copies.Copy> replicas =
         copies.asked(address).stream().filter(each -> !each.latest().isEmpty()).toList();
     List<Copies.Copy> tombstones = new ArrayList<>(replicas);
-    tombstones.removeIf(each -> each.latest().isLive());
+    // Each part of a large collection would fetch all of it again.
+    tombstones.removeIf(
+        each -> each.latest().isLive() && each.latest().weight() > Collected.MAX_WEIGHT);
     boolean isComplete = true;
     for (CrdtType type : CrdtType.values()) {
       CrdtKey key = new CrdtKey(Frames.object(address), address.getName(), type);

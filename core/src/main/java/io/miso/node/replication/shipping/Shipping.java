@@ -232,7 +232,7 @@ public final class Shipping {
       List<Copies.Copy> tombstones,
       boolean isComplete,
       Consumer<PeerFrame> peer) {
-    FetchReply reply = FetchReply.of(tombstones, FetchReply.room(to.maxFrameBytes()));
+    FetchReply reply = FetchReply.ofDeletions(tombstones, FetchReply.room(to.maxFrameBytes()));
     answers.send(
         Frames.object(request.getAddress()),
         reply.answer(request.getRequest()).toBuilder().setComplete(isComplete).build(),
