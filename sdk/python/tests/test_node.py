@@ -503,7 +503,7 @@ def test_tokens(authority: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     }
     with Daemon(**secure) as daemon:
         at: dict[str, object] = {"host": daemon.host, "port": daemon.port}
-        with pytest.raises(miso.NotAllowed, match="MISO_TOKEN_FILE(?!.*tried for)"):
+        with pytest.raises(miso.NotAllowed, match=r"MISO_TOKEN_FILE(?!.*tried for)"):
             miso.connect("orders", **at)
         with miso.connect("orders", token_file=tokens["orders"], **at) as own:
             own.stateful_object().pn_counter("sum").add(5)
