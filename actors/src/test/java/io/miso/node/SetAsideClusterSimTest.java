@@ -204,7 +204,7 @@ final class SetAsideClusterSimTest {
       sites.start("cloud", "");
       int gateway = sites.start("shop", "cloud", Map.of());
       int till = sites.start("shop", "");
-      sites.advance(3);
+      sites.advance(600);
       sites.run(0, 1, gateway, till);
       sites.advance(3);
       CrdtKey key = Sites.counter("sales");
@@ -222,19 +222,59 @@ final class SetAsideClusterSimTest {
       }
       sites.advance(20);
       setAside(List.of(key));
-      assertThat(run(till, Action.RESTORE).getDone()).isOne();
-      sites.advance(10);
+      assertUnconfirmed(till);
+      sites.advance(600);
 
       List.of(0, 1, gateway, till).forEach(node -> assertRestored(node, key));
+      assertThat(run(till, Action.RESTORE).getDone()).isOne();
       setAside(List.of(key));
       for (int hub : List.of(1 - sites.parentOf(gateway), sites.parentOf(gateway))) {
         cluster.crash(hub);
         sites.advance(60);
-        assertThat(run(till, Action.RESTORE).getValuesList())
-            .singleElement()
-            .satisfies(value -> assertThat(value.getRefusal()).contains("it was merged, but"));
+        assertUnconfirmed(till);
       }
     }
+  }
+
+  @Test
+  void value_staysSetAside_whileOnlyAChildMayRememberItsTombstone() throws IOException {
+    cluster.close();
+    try (Sites sites = new Sites(Map.of("miso.storage.directory", directory.toString()))) {
+      cluster = sites.cluster;
+      int hub = sites.start("cloud", "");
+      int shop = sites.start("shop", "cloud", Map.of());
+      sites.advance(600);
+      sites.run(hub, shop);
+      sites.advance(3);
+      CrdtKey key = Sites.counter("sales");
+      setAside(List.of(key));
+      assertThat(run(hub, Action.RESTORE).getDone()).isOne();
+      sites.advance(3);
+      sites.delete(hub, key);
+      sites.advance(180);
+      cluster.crash(hub);
+      cluster.restart(hub);
+      sites.run(hub, shop);
+      sites.advance(20);
+      setAside(List.of(key));
+
+      assertUnconfirmed(hub);
+      sites.advance(10);
+      assertThat(sites.read(hub, key)).isZero();
+      assertUnconfirmed(hub);
+      sites.advance(600);
+      assertThat(run(hub, Action.RESTORE).getDone()).isOne();
+      sites.advance(10);
+
+      assertRestored(hub, key);
+      assertRestored(shop, key);
+    }
+  }
+
+  private void assertUnconfirmed(int node) {
+    assertThat(run(node, Action.RESTORE).getValuesList())
+        .singleElement()
+        .satisfies(value -> assertThat(value.getRefusal()).contains("it was merged, but"));
   }
 
   /** Continues until both nodes have dropped the tombstones. */

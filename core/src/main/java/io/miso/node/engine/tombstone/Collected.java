@@ -30,7 +30,12 @@ public final class Collected {
   /** @param collectAfter the time within which a tombstone is dropped */
   public Collected(NodeClock clock, Duration collectAfter) {
     this.clock = clock;
-    this.rememberedMs = RETENTIONS * collectAfter.toMillis();
+    this.rememberedMs = memory(collectAfter).toMillis();
+  }
+
+  /** Returns how long a node remembers a tombstone that it has dropped. */
+  public static Duration memory(Duration collectAfter) {
+    return collectAfter.multipliedBy(RETENTIONS);
   }
 
   /**

@@ -49,6 +49,7 @@ public final class Fetches {
    * @param waitForNear the functions whose writes wait for the near peers
    * @param stored the functions of which the node had data at its start
    * @param firstRound completes when a function need not wait for peer discovery any more
+   * @param tombstoneMemory how long a node remembers a tombstone that it has dropped
    * @param peers returns null for a node that is not a known peer
    */
   public record Scope(
@@ -60,6 +61,7 @@ public final class Fetches {
       Topology topology,
       Function<String, CompletionStage<Void>> firstRound,
       StartupPace pace,
+      Duration tombstoneMemory,
       Function<NodeId, @Nullable FetchTarget> peers,
       HeapRoom heap,
       PeerEvents events) {}
@@ -78,6 +80,7 @@ public final class Fetches {
   private final long nearDeadlineMs;
   private final FetchDeadlines deadlines;
   private final Loading loading;
+  private final long startedMs;
 
   public Fetches(Scope scope, Timer timer) {
     this.scope = scope;
@@ -85,7 +88,8 @@ public final class Fetches {
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
     this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
-    this.loading = new Loading(scope.stored(), scope.pace(), scope.clock().steadyMillis());
+    this.startedMs = scope.clock().steadyMillis();
+    this.loading = new Loading(scope.stored(), scope.pace(), startedMs);
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
@@ -142,13 +146,22 @@ public final class Fetches {
         object,
         name,
         select(object.function(), object, name, RestoreMode.ALWAYS).peers(),
-        missesPeer(object.function()) || missesParent(object, name) ? end::unanswered : end);
+        missesPeer(object.function()) || missesParent(object, name) || missesChild(object, name)
+            ? end::unanswered
+            : end);
   }
 
   private boolean missesPeer(String function) {
     return scope.view().get().holdingPeers(function).stream()
         .map(scope.peers())
         .anyMatch(peer -> peer == null || !peer.connected);
+  }
+
+  /** Child sites are not asked. This node remembers their tombstones too, except those from before its start. */
+  private boolean missesChild(ObjectKey object, String name) {
+    return scope.clock().steadyMillis() - startedMs < scope.tombstoneMemory().toMillis()
+        && scope.view().get().holdingSites(object, name).stream()
+            .anyMatch(site -> !site.key().equals(SiteNames.PARENT));
   }
 
   /** A parent that was never reached may hold any name. */

@@ -79,6 +79,7 @@ final class FetchesCoreTest {
             new FunctionDirectory(TestNodes.id(1)).topology(),
             function -> firstRound,
             pace,
+            Duration.ofMinutes(10),
             targets::get,
             heap,
             new PeerEvents()),
