@@ -46,13 +46,6 @@ final class ClientSession implements OpResult.Stage.Guard {
   private final Call.Inbox inbox = new Call.Inbox();
   private final SessionCore core;
   private final Duration tick;
-
-  /**
-   * The time that the first connection attempt gets beyond the connect timeout. That attempt loads classes for about 0.6 times as long as the creation of the client did, which takes
-   * many seconds with a fraction of a core.
-   */
-  private final Duration startup;
-
   private final CompletableFuture<Boolean> first = new CompletableFuture<>();
   private final CompletableFuture<Boolean> firstFailure = new CompletableFuture<>();
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -89,10 +82,11 @@ final class ClientSession implements OpResult.Stage.Guard {
       thread.awaitEnd(CLOSING_TIME);
       throw e;
     }
+    // The first connection attempt loads classes for about 0.6 times as long as the creation did,
+    // which takes many seconds with a fraction of a core.
     long nowNanos = System.nanoTime();
-    this.startup =
-        Duration.ofNanos(Math.min(2 * (nowNanos - launchedNanos), LONGEST_STARTUP.toNanos()));
-    core.startsUntil(nowNanos + startup.toNanos());
+    core.startsUntil(
+        nowNanos + Math.min(2 * (nowNanos - launchedNanos), LONGEST_STARTUP.toNanos()));
     thread.executeUnlessEnded(this::connect);
   }
 
@@ -111,7 +105,7 @@ final class ClientSession implements OpResult.Stage.Guard {
   void awaitFirst() {
     long timeoutNanos = Call.nanos(settings.connectTimeout());
     long startNanos = System.nanoTime();
-    long waitedNanos = timeoutNanos + startup.toNanos();
+    long waitedNanos = timeoutNanos + core.startupLeftNanos(startNanos);
     try {
       CompletableFuture.anyOf(first, firstFailure).get(waitedNanos, TimeUnit.NANOSECONDS);
       long attemptNanos = System.nanoTime() - startNanos;
@@ -146,7 +140,7 @@ final class ClientSession implements OpResult.Stage.Guard {
 
   /** Returns the time that the current connection attempt gets beyond the connect timeout. */
   Duration extraTime() {
-    return first.isDone() || firstFailure.isDone() ? Duration.ZERO : startup;
+    return Duration.ofNanos(core.startupLeftNanos(System.nanoTime()));
   }
 
   boolean findsVariants() {

@@ -24,7 +24,7 @@ final class Outage {
   private @Nullable Long expectedUntilNanos;
 
   /** Set until the first attempt ends. See {@link SessionCore#startsUntil}. */
-  private @Nullable Long startupEndsNanos;
+  private volatile @Nullable Long startupEndsNanos;
 
   Outage(WhileAway whileAway, Endings endings) {
     this.whileAway = whileAway;
@@ -35,17 +35,20 @@ final class Outage {
     startupEndsNanos = nanos;
   }
 
-  /** Returns how much longer the client may need to load its classes. An offline queue keeps its own time limit. */
+  /** Returns how much longer the client may need to load its classes. Thread-safe. */
   long startupLeftNanos(long nowNanos) {
-    return startupEndsNanos == null || !whileAway.untilRefused()
-        ? 0
-        : Math.max(0, startupEndsNanos - nowNanos);
+    Long endsNanos = startupEndsNanos;
+    return endsNanos == null ? 0 : Math.max(0, endsNanos - nowNanos);
+  }
+
+  /** Notes that the node has welcomed the client. */
+  void end() {
+    startupEndsNanos = null;
   }
 
   /** Notes that the stream was lost. */
   void begin(String why, @Nullable Long untilNanos) {
     reason = why;
-    startupEndsNanos = null;
     hasFailed = false;
     expectedUntilNanos = untilNanos;
   }

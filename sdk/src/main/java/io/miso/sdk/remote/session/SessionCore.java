@@ -110,6 +110,11 @@ public final class SessionCore {
     outage.startsUntil(nanos);
   }
 
+  /** Returns the time until then, or 0 once that attempt has ended. Thread-safe. */
+  public long startupLeftNanos(long nowNanos) {
+    return outage.startupLeftNanos(nowNanos);
+  }
+
   // Calls from the user.
 
   public void take(Call<?> call, long nowNanos) {
@@ -319,6 +324,7 @@ public final class SessionCore {
   }
 
   private void welcome(Welcome welcome, boolean survivesRestart, long nowNanos) {
+    outage.end();
     Limits allowed = bounded(welcome.getLimits());
     if (welcome.getToken().isEmpty() || (welcome.getResumed() && token.isEmpty())) {
       throw new ProtocolFault("the Welcome frame does not identify a valid session");
@@ -436,9 +442,12 @@ public final class SessionCore {
    * its return.
    */
   private long patienceWhileAway(long nowNanos) {
-    return outage.isExpected()
-        ? Math.max(callTimeoutNanos, whileAwayNanos)
-        : whileAwayNanos + outage.startupLeftNanos(nowNanos);
+    if (outage.isExpected()) {
+      return Math.max(callTimeoutNanos, whileAwayNanos);
+    }
+    // An offline queue keeps its own time limit.
+    boolean awaitsAttempt = settings.session().whileAway().untilRefused();
+    return whileAwayNanos + (awaitsAttempt ? outage.startupLeftNanos(nowNanos) : 0);
   }
 
   /** Returns the reason why another call cannot be queued, or null if it can. */
