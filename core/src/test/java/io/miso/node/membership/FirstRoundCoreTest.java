@@ -67,6 +67,7 @@ final class FirstRoundCoreTest {
     round.expectLooks(0);
     CompletionStage<Void> operations = round.overFor("f");
     assertThat(round.isOver()).isTrue();
+    assertThat(round.awaitsRedials()).isTrue();
     assertThat(operations).isNotCompleted();
     assertThat(round.ready()).isNotCompleted();
 
