@@ -296,6 +296,20 @@ final class RightsAcrossSitesSimTest {
   }
 
   @Test
+  void tillThatReachesItsGatewayOnlyThroughARelay_getsRightsFromTheParent() {
+    int hub = sites.start("cloud", "");
+    int gateway = sites.start("s", "cloud", Map.of());
+    int till = sites.startBehindRelay("s", sites.start("s", ""), gateway);
+    sites.run(hub, till);
+    sites.advance(10);
+    sites.add(hub, STOCK, 20);
+    sites.advance(2);
+
+    assertThat(sells(till, 20)).isTrue();
+    assertThat(sells(hub, 1)).isFalse();
+  }
+
+  @Test
   void shopsThatSellDuringPartitionsAndAFailover_sellExactlyTheStock() {
     startFleet();
     sites.add(HUB, STOCK, 150);

@@ -8,6 +8,7 @@ import io.miso.node.site.PrefixIndex;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteNames;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +61,24 @@ public final class Connections {
     peers.keySet().forEach(node -> routes.addNodes(node.toBytes()));
     strangers.forEach(node -> routes.addStrangers(node.toBytes()));
     reachableUplinks.forEach((key, links) -> routes.addSites(route(key, links)));
+    Map<String, SiteRoute> relayed = new TreeMap<>();
+    peers.forEach((peer, theirs) -> {
+      if (!theirs.sites().isEmpty() && needsRelay(peer)) {
+        theirs
+            .sites()
+            .forEach((key, route) ->
+                relayed.merge(key, route, (one, other) -> one.getBehind() ? other : one));
+      }
+    });
+    relayed.keySet().removeAll(reachableUplinks.keySet());
+    relayed.values().forEach(route -> routes.addRelayedSites(route.toBuilder().clearInSync()));
     return routes;
+  }
+
+  /** Only a peer's own report counts. If another peer misses it, it has probably failed, and this node has yet to notice. */
+  private boolean needsRelay(NodeId peer) {
+    return peers.keySet().stream()
+        .anyMatch(other -> !other.equals(peer) && reportsMissing(peer, other));
   }
 
   private static SiteRoute route(String key, List<UplinkState> links) {
@@ -111,6 +130,22 @@ public final class Connections {
     return peers.keySet().stream().filter(node -> isLinked(node, key)).toList();
   }
 
+  /** Returns the peers through which this node reaches a site: those with an uplink, or else the relays, of which the preferred ones come first. */
+  public List<NodeId> peersTowards(String key, Predicate<NodeId> isPreferredRelay) {
+    List<NodeId> linked = peersLinkedTo(key);
+    return !linked.isEmpty()
+        ? linked
+        : peers.keySet().stream()
+            .filter(peer -> routesOf(peer).relayedSites().containsKey(key))
+            .sorted(Comparator.comparing(isPreferredRelay.negate()::test))
+            .toList();
+  }
+
+  /** Returns the peers with an uplink to which this node relays a peer's request for a site. There are none in a full mesh. */
+  public List<NodeId> relayedPeersLinkedTo(String key) {
+    return peersLinkedTo(key).stream().filter(this::needsRelay).toList();
+  }
+
   /** Returns the reachable peers that have a working uplink to the parent. */
   public List<NodeId> gateways() {
     return gateways;
@@ -126,23 +161,30 @@ public final class Connections {
     return routesOf(peer).sites().containsKey(key);
   }
 
-  /** Returns the working uplinks of this node and its peers with a site, one per node. The site is offline if there are none. */
+  /** Returns the working uplinks of this node and its peers with a site, one per node, or else the routes through relays. The site is offline if there are none. */
   public List<SiteRoute> routesTo(String key) {
     List<SiteRoute> found = new ArrayList<>();
     if (reachableUplinks.containsKey(key)) {
       found.add(route(key, reachableUplinks.get(key)));
     }
-    peers.values().stream()
-        .map(routes -> routes.sites().get(key))
-        .filter(Objects::nonNull)
-        .forEach(found::add);
-    return found;
+    found.addAll(reported(PeerRoutes::sites, key));
+    return found.isEmpty() ? reported(PeerRoutes::relayedSites, key) : found;
   }
 
-  /** Returns the keys of the neighbouring sites with which this node or a reachable peer has a working uplink. */
+  private List<SiteRoute> reported(Function<PeerRoutes, Map<String, SiteRoute>> kind, String key) {
+    return peers.values().stream()
+        .map(routes -> kind.apply(routes).get(key))
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
+  /** Returns the keys of the neighbouring sites to which this node has {@linkplain #routesTo routes}. */
   public Set<String> onlineSites() {
     Set<String> online = new HashSet<>(reachableUplinks.keySet());
-    peers.values().forEach(routes -> online.addAll(routes.sites().keySet()));
+    for (PeerRoutes routes : peers.values()) {
+      online.addAll(routes.sites().keySet());
+      online.addAll(routes.relayedSites().keySet());
+    }
     return online;
   }
 

@@ -26,13 +26,20 @@ final class ForwardedFunctions {
           .forEach(entry -> kept.add(entry.getFunction()));
     }
     connections.forEachStrangers((one, other) -> {
-      for (String function : view.runBy(one)) {
-        if (view.runs(other, function) && needsRelay(function, one, other, view, connections)) {
+      for (String function : view.wantedBy(one)) {
+        if (isShared(function, one, other, view)
+            && needsRelay(function, one, other, view, connections)) {
           kept.add(function);
         }
       }
     });
     return kept;
+  }
+
+  /** One of the nodes may only keep the function, as a gateway does. If both could, relays would keep it for each other forever. */
+  private static boolean isShared(String function, NodeId one, NodeId other, FunctionView view) {
+    return view.interestedPeers(function).contains(other)
+        && (view.runs(one, function) || view.runs(other, function));
   }
 
   /** Only runners count as relays. If keepers did, two nodes could both stop keeping at the same time. */

@@ -14,18 +14,29 @@ import java.util.stream.Collectors;
 
 /** The connections that a node of this site has reported; see {@code Routes} in site.proto. */
 public record PeerRoutes(
-    long version, Set<NodeId> nodes, Set<NodeId> strangers, Map<String, SiteRoute> sites) {
+    long version,
+    Set<NodeId> nodes,
+    Set<NodeId> strangers,
+    Map<String, SiteRoute> sites,
+    Map<String, SiteRoute> relayedSites) {
   /** The routes of a peer that has reported none. It is assumed to reach every node, and no site. */
-  public static final PeerRoutes UNKNOWN = new PeerRoutes(0, Set.of(), Set.of(), Map.of());
+  public static final PeerRoutes UNKNOWN =
+      new PeerRoutes(0, Set.of(), Set.of(), Map.of(), Map.of());
 
   /** Decodes a frame. It ignores invalid ids, and entries beyond the size of a membership table. */
   public static PeerRoutes of(Routes frame) {
-    Map<String, SiteRoute> sites = new HashMap<>();
-    frame.getSitesList().stream()
-        .limit(RowTable.MOST)
-        .forEach(site -> sites.put(site.getKey(), site));
     return new PeerRoutes(
-        frame.getVersion(), ids(frame.getNodesList()), ids(frame.getStrangersList()), sites);
+        frame.getVersion(),
+        ids(frame.getNodesList()),
+        ids(frame.getStrangersList()),
+        byKey(frame.getSitesList()),
+        byKey(frame.getRelayedSitesList()));
+  }
+
+  private static Map<String, SiteRoute> byKey(List<SiteRoute> routes) {
+    Map<String, SiteRoute> sites = new HashMap<>();
+    routes.stream().limit(RowTable.MOST).forEach(site -> sites.put(site.getKey(), site));
+    return sites;
   }
 
   private static Set<NodeId> ids(List<ByteString> encoded) {

@@ -104,10 +104,10 @@ public final class RightsRoutes implements OtherSites {
         .toList();
     NeighbourSite parent = view.sites().get(SiteNames.PARENT);
     if (below.isEmpty() && parent != null && allows.test(parent.grant())) {
-      return toSite(SiteNames.PARENT, target, from);
+      return toSite(SiteNames.PARENT, target, mayRelay, from);
     }
     return below.stream()
-        .flatMap(site -> toSite(site.key(), target, from).stream())
+        .flatMap(site -> toSite(site.key(), target, mayRelay, from).stream())
         .findFirst();
   }
 
@@ -129,23 +129,27 @@ public final class RightsRoutes implements OtherSites {
         : connections.relayTo(target, peer -> mayRelay.test(peer) && mayReach(peer, target));
   }
 
-  private Optional<NodeId> toSite(String key, NodeId target, @Nullable PeerIdentity from) {
+  private Optional<NodeId> toSite(
+      String key, NodeId target, Predicate<NodeId> mayRelay, @Nullable PeerIdentity from) {
     SiteLink origin = from == null ? null : from.uplink();
     if (origin != null && origin.key().equals(key)) {
       return Optional.empty();
     }
     Connections connections = connections();
     List<UplinkState> own = connections.uplinksTo(key);
-    Optional<NodeId> next = own.stream()
-        .map(UplinkState::node)
-        .filter(node -> mayReach(node, target))
-        .max(Comparator.comparing(target::equals));
-    if (!own.isEmpty() || (from != null && origin == null)) {
-      return next;
+    if (!own.isEmpty()) {
+      return own.stream()
+          .map(UplinkState::node)
+          .filter(node -> mayReach(node, target))
+          .max(Comparator.comparing(target::equals));
     }
+    List<NodeId> peers = from != null && origin == null
+        ? connections.relayedPeersLinkedTo(key)
+        : connections.peersTowards(key, mayRelay);
     // Each further peer would cost a round trip, only to report the same.
-    return connections.peersLinkedTo(key).stream()
+    return peers.stream()
         .findFirst()
+        .filter(peer -> connections.isLinked(peer, key) || mayRelay.test(peer))
         .filter(peer -> mayReach(peer, target));
   }
 

@@ -130,19 +130,25 @@ public final class SyncCore implements Core<Runnable> {
     Map<NodeId, List<String>> viaPeers = new TreeMap<>();
     for (String key : List.copyOf(awaitedSites)) {
       UplinkState uplink = connections.uplinkTo(key);
-      List<NodeId> linked =
-          uplink != null || plan.role() == Role.RELAY ? List.of() : connections.peersLinkedTo(key);
+      List<NodeId> next = uplink != null ? List.of() : peersTowards(key, connections);
       if (key.equals(SiteNames.PARENT) && isWithheldFromParent()) {
         failed(List.of(key), missing);
       } else if (uplink != null) {
         enter(key, uplink.node());
-      } else if (linked.isEmpty()) {
+      } else if (next.isEmpty()) {
         failed(List.of(key), unreachable);
       } else {
-        viaPeers.computeIfAbsent(linked.get(0), same -> new ArrayList<>()).add(key);
+        viaPeers.computeIfAbsent(next.get(0), same -> new ArrayList<>()).add(key);
       }
     }
     viaPeers.forEach(this::relayToSites);
+  }
+
+  private List<NodeId> peersTowards(String key, Connections connections) {
+    return plan.role() == Role.RELAY
+        ? connections.relayedPeersLinkedTo(key)
+        : connections.peersTowards(
+            key, scope.directory().view().interestedPeers(plan.function())::contains);
   }
 
   private boolean isWithheldFromParent() {

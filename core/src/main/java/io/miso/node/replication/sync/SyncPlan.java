@@ -47,7 +47,7 @@ public record SyncPlan(
     ORIGIN_FOR_OTHER_SITES,
     /** The first node that the sync reached in this site. */
     ENTRY,
-    /** A peer has asked this node to use its connections. It asks no further peer. */
+    /** A peer has asked this node to use its connections. It asks a further peer only for a site, and only in a partial mesh. */
     RELAY
   }
 

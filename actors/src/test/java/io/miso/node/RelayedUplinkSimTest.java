@@ -1,0 +1,104 @@
+package io.miso.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.SyncResult;
+import io.miso.node.operation.SyncScope;
+import io.miso.node.simulation.SimulatedCluster;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that reaches the peer with its site's uplink only through a third node. */
+final class RelayedUplinkSimTest {
+  private static final CrdtKey SALES = Sites.counter("sales");
+  private static final int HUB = 0;
+  private static final int GATEWAY = 1;
+  private static final int RELAY = 2;
+  private static final int TILL = 3;
+
+  private final Sites sites = new Sites(Map.of("miso.peers.forget-after", "1 h"));
+
+  @AfterEach
+  void stop() {
+    sites.close();
+  }
+
+  private void startShop() {
+    sites.start("cloud", "");
+    sites.start("shop", "cloud", Map.of());
+    sites.start("shop", "");
+    sites.startBehindRelay("shop", RELAY, GATEWAY);
+  }
+
+  @Test
+  void firstWrite_reachesTheParent_althoughNoOtherNodeRunsTheFunction() {
+    startShop();
+    sites.run(TILL);
+    sites.add(TILL, SALES, 5);
+
+    SyncResult result = sites.sync(TILL, SALES, SyncScope.PARENT);
+
+    assertThat(Sites.names(result.acknowledged())).contains("node-" + HUB);
+    assertThat(result.unreachable()).isEmpty();
+    assertThat(sites.replicas(HUB)).isOne();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {HUB, TILL})
+  void tombstones_areDroppedEverywhere(int deleting) {
+    startShop();
+    sites.run(HUB, TILL);
+    sites.advance(10);
+    sites.add(TILL, SALES, 5);
+    sites.advance(3);
+
+    sites.delete(deleting, SALES);
+    sites.advance(240);
+
+    assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL).map(sites::replicas)).containsOnly(0);
+  }
+
+  @Test
+  void offlineParent_isReported_andKeepsTheTombstones() {
+    startShop();
+    sites.run(HUB, TILL);
+    sites.advance(10);
+    sites.add(TILL, SALES, 5);
+    sites.advance(3);
+    assertThat(sites.status(TILL).getParent().getOnline()).isTrue();
+
+    sites
+        .cluster
+        .network()
+        .partition(SimulatedCluster.addressOf(HUB), SimulatedCluster.addressOf(GATEWAY));
+    sites.delete(TILL, SALES);
+    sites.advance(240);
+
+    assertThat(sites.status(TILL).getParent().getOnline()).isFalse();
+    assertThat(Sites.names(sites.sync(TILL, SALES, SyncScope.PARENT).unreachable()))
+        .containsExactly("parent site");
+    assertThat(sites.replicas(TILL)).isOne();
+  }
+
+  @Test
+  void hubBehindARelay_reachesAChildOfAnotherHub_andDoesNotRemoveIt() {
+    int linked = sites.start("cloud", "");
+    int shop = sites.start("shop", "cloud", Map.of());
+    int far = sites.startBehindRelay("cloud", sites.start("cloud", ""), linked);
+    sites.advance(2 * 3_600);
+    sites.run(shop, far);
+    sites.advance(10);
+    sites.add(far, SALES, 5);
+
+    assertThat(sites.status(far).getChildrenList())
+        .singleElement()
+        .matches(child -> child.getOnline() && !child.getRemoved());
+    assertThat(Sites.names(sites.sync(far, SALES, SyncScope.ALL).acknowledged()))
+        .contains("node-" + shop);
+  }
+}
