@@ -23,17 +23,20 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 final class SetAsideClusterSimTest {
   private static final ObjectKey OBJECT = ObjectKey.database("shop", 0);
   private static final CrdtKey COUNTER = key(CrdtType.GCOUNTER);
+  private static final CrdtKey SALES = Sites.counter("sales");
 
   @TempDir
   private Path directory;
@@ -155,14 +158,9 @@ final class SetAsideClusterSimTest {
   @EnumSource
   void value_returns_ifOnlyThePeerRemembersItsTombstone(CrdtType type) throws IOException {
     CrdtKey key = key(type);
-    setAside(List.of(key));
-    restoreAndDelete();
-    cluster.crash(0);
-    setAside(List.of(key));
-    cluster.restart(0);
-    cluster.advance(Duration.ofSeconds(10));
+    setAsideAgainAfterRestart(key);
 
-    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    assertConfirmed(0);
     cluster.advance(Duration.ofSeconds(5));
 
     assertRestored(0, key);
@@ -174,107 +172,157 @@ final class SetAsideClusterSimTest {
   void value_staysSetAside_untilAPeerThatRemembersItsTombstoneResponds(CrdtType type)
       throws IOException {
     CrdtKey key = key(type);
-    setAside(List.of(key));
-    restoreAndDelete();
-    cluster.crash(0);
-    setAside(List.of(key));
-    cluster.restart(0);
-    cluster.advance(Duration.ofSeconds(10));
+    setAsideAgainAfterRestart(key);
     cluster.network().partition(SimulatedCluster.addressOf(0), SimulatedCluster.addressOf(1));
 
-    assertRefused("it was merged, but");
+    assertUnconfirmed(0);
     cluster.advance(Duration.ofMinutes(1));
-    assertRefused("it was merged, but");
+    assertUnconfirmed(0);
     assertRestored(0, key);
+    assertThat(count()).isOne();
     cluster.network().heal();
     cluster.advance(Duration.ofSeconds(10));
-    assertThat(run(0, Action.RESTORE).getDone()).isOne();
+    assertConfirmed(0);
     cluster.advance(Duration.ofSeconds(5));
 
     assertRestored(0, key);
     assertRestored(1, key);
   }
 
-  @Test
-  void value_returns_behindAGateway_ifOnlyOneHubRemembersItsTombstone() throws IOException {
-    cluster.close();
-    try (Sites sites = new Sites(Map.of("miso.storage.directory", directory.toString()))) {
-      cluster = sites.cluster;
-      sites.start("cloud", "");
-      sites.start("cloud", "");
-      int gateway = sites.start("shop", "cloud", Map.of());
-      int till = sites.start("shop", "");
-      sites.advance(600);
-      sites.run(0, 1, gateway, till);
-      sites.advance(3);
-      CrdtKey key = Sites.counter("sales");
-      setAside(List.of(key));
-      assertThat(run(till, Action.RESTORE).getDone()).isOne();
-      sites.advance(3);
-      sites.delete(till, key);
-      sites.advance(180);
-      assertThat(Stream.of(0, 1, gateway, till).map(sites::replicas)).containsOnly(0);
-      int usedHub = sites.parentOf(gateway);
-      for (int node : List.of(usedHub, gateway, till)) {
-        cluster.crash(node);
-        cluster.restart(node);
-        sites.run(node);
-      }
-      sites.advance(20);
-      setAside(List.of(key));
-      assertUnconfirmed(till);
-      sites.advance(600);
-
-      List.of(0, 1, gateway, till).forEach(node -> assertRestored(node, key));
-      assertThat(run(till, Action.RESTORE).getDone()).isOne();
-      setAside(List.of(key));
-      for (int hub : List.of(1 - sites.parentOf(gateway), sites.parentOf(gateway))) {
-        cluster.crash(hub);
-        sites.advance(60);
-        assertUnconfirmed(till);
-      }
-    }
+  private void setAsideAgainAfterRestart(CrdtKey key) throws IOException {
+    setAside(List.of(key));
+    restoreAndDelete();
+    cluster.crash(0);
+    setAside(List.of(key));
+    cluster.restart(0);
+    cluster.advance(Duration.ofSeconds(10));
   }
 
   @Test
-  void value_staysSetAside_whileOnlyAChildMayRememberItsTombstone() throws IOException {
-    cluster.close();
-    try (Sites sites = new Sites(Map.of("miso.storage.directory", directory.toString()))) {
-      cluster = sites.cluster;
-      int hub = sites.start("cloud", "");
-      int shop = sites.start("shop", "cloud", Map.of());
-      sites.advance(600);
-      sites.run(hub, shop);
-      sites.advance(3);
-      CrdtKey key = Sites.counter("sales");
-      setAside(List.of(key));
-      assertThat(run(hub, Action.RESTORE).getDone()).isOne();
-      sites.advance(3);
-      sites.delete(hub, key);
-      sites.advance(180);
+  void value_returns_behindAGateway_ifOnlyOneHubRemembersItsTombstone() throws IOException {
+    Sites sites = sites();
+    sites.start("cloud", "");
+    sites.start("cloud", "");
+    int gateway = sites.start("shop", "cloud", Map.of());
+    int till = sites.start("shop", "");
+    sites.advance(10);
+
+    assertReturnsIfOnlyOneNodeRemembers(sites, till, 1 - sites.parentOf(gateway));
+
+    setAside(List.of(SALES));
+    for (int hub : List.of(1 - sites.parentOf(gateway), sites.parentOf(gateway))) {
       cluster.crash(hub);
-      cluster.restart(hub);
-      sites.run(hub, shop);
-      sites.advance(20);
-      setAside(List.of(key));
-
-      assertUnconfirmed(hub);
-      sites.advance(10);
-      assertThat(sites.read(hub, key)).isZero();
-      assertUnconfirmed(hub);
-      sites.advance(600);
-      assertThat(run(hub, Action.RESTORE).getDone()).isOne();
-      sites.advance(10);
-
-      assertRestored(hub, key);
-      assertRestored(shop, key);
+      sites.advance(60);
+      assertUnconfirmed(till);
     }
+  }
+
+  /** The nodes are the cloud, a region, a shop's gateway and till, and a kiosk of the region. */
+  @ParameterizedTest
+  @CsvSource({"0, 1", "0, 2", "0, 3", "3, 1", "4, 3", "3, 0"})
+  void value_returns_ifOnlyANodeOfAnotherSiteRemembersItsTombstone(int restoring, int remembering)
+      throws IOException {
+    Sites sites = sites();
+    sites.start("cloud", "");
+    sites.start("region", "cloud", Map.of());
+    sites.start("shop", "cloud", Map.of());
+    sites.start("shop", "");
+    sites.start("kiosk", "region", Map.of());
+
+    assertReturnsIfOnlyOneNodeRemembers(sites, restoring, remembering);
+
+    setAside(List.of(SALES));
+    cluster.crash(4 - restoring);
+    sites.advance(60);
+    assertUnconfirmed(restoring);
+  }
+
+  @Test
+  void value_staysSetAside_whileASiteBelowARegionWithholdsItsTombstone() throws IOException {
+    Sites sites = sites();
+    int hub = sites.start("cloud", "");
+    sites.start("region", "cloud", Map.of());
+    int kiosk = sites.start("kiosk", "region", Map.of());
+    setAsideAgainAfterOthersRestart(sites, hub, kiosk);
+
+    assertUnconfirmed(hub);
+    sites.advance(600);
+    assertConfirmed(hub);
+    sites.advance(20);
+
+    assertRestored(hub, SALES);
+    assertRestored(kiosk, SALES);
+  }
+
+  /** The nodes are a hub, a gateway, a relay, and a till that reaches only the relay. */
+  @ParameterizedTest
+  @CsvSource({"3, 1", "1, 3", "3, 0", "0, 3"})
+  void value_returns_ifOnlyANodeBehindARelayRemembersItsTombstone(int restoring, int remembering)
+      throws IOException {
+    Sites sites = sites();
+    sites.start("cloud", "");
+    int gateway = sites.start("shop", "cloud", Map.of());
+    int relay = sites.start("shop", "");
+    sites.startBehindRelay("shop", relay, gateway);
+
+    assertReturnsIfOnlyOneNodeRemembers(sites, restoring, remembering);
+
+    setAside(List.of(SALES));
+    cluster.crash(remembering);
+    sites.advance(60);
+    assertUnconfirmed(restoring);
+  }
+
+  /** Replaces the cluster. */
+  private Sites sites() {
+    cluster.close();
+    Sites sites = new Sites(Map.of("miso.storage.directory", directory.toString()));
+    cluster = sites.cluster;
+    return sites;
+  }
+
+  private void assertReturnsIfOnlyOneNodeRemembers(Sites sites, int restoring, int remembering)
+      throws IOException {
+    setAsideAgainAfterOthersRestart(sites, restoring, remembering);
+    assertConfirmed(restoring);
+    sites.advance(20);
+
+    IntStream.range(0, cluster.nodes().size()).forEach(node -> assertRestored(node, SALES));
+  }
+
+  private void setAsideAgainAfterOthersRestart(Sites sites, int restoring, int remembering)
+      throws IOException {
+    int[] all = IntStream.range(0, cluster.nodes().size()).toArray();
+    sites.run(all);
+    sites.advance(20);
+    setAside(List.of(SALES));
+    assertConfirmed(restoring);
+    sites.advance(5);
+    sites.delete(restoring, SALES);
+    sites.advance(240);
+    assertThat(IntStream.of(all).map(sites::replicas)).containsOnly(0);
+    IntStream.of(all).filter(node -> node != remembering).forEach(node -> {
+      cluster.crash(node);
+      cluster.restart(node);
+    });
+    sites.run(all);
+    sites.advance(60);
+    setAside(List.of(SALES));
+  }
+
+  private void assertConfirmed(int node) {
+    assertThat(run(node, Action.RESTORE))
+        .returns(1, SetAsideResponse::getDone)
+        .returns(0, SetAsideResponse::getUnconfirmedCount);
+    assertThat(run(node, Action.LIST).getValuesList()).isEmpty();
   }
 
   private void assertUnconfirmed(int node) {
-    assertThat(run(node, Action.RESTORE).getValuesList())
-        .singleElement()
-        .satisfies(value -> assertThat(value.getRefusal()).contains("it was merged, but"));
+    assertThat(run(node, Action.RESTORE))
+        .returns(1, SetAsideResponse::getDone)
+        .returns(1, SetAsideResponse::getUnconfirmedCount)
+        .returns(0, SetAsideResponse::getValuesCount);
+    assertThat(run(node, Action.LIST).getValuesList()).hasSize(1);
   }
 
   /** Continues until both nodes have dropped the tombstones. */

@@ -13,6 +13,7 @@ import io.miso.node.recovery.aside.ExportFile;
 import io.miso.sdk.Miso;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,6 +23,9 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated
 @Timeout(120)
 final class SetAsideCommandTest {
+  private static final PNCounter HUNDRED =
+      PNCounter.empty().add(new ReplicaId(1, 2, 3), 100).state();
+
   @TempDir
   private Path directory;
 
@@ -37,17 +41,16 @@ final class SetAsideCommandTest {
 
   @Test
   void valuesOfAnEarlierStart_areShown_restored_andDiscarded() throws IOException {
-    PNCounter hundred = PNCounter.empty().add(new ReplicaId(1, 2, 3), 100).state();
     LocalNodes.start(directory).close();
     ExportFile.write(
         ExportFile.in(directory, new NodeId(1, 2), 0),
         Map.of(
             key("kept", "sales"),
-            hundred,
+            HUNDRED,
             key("kept", "taken"),
-            hundred,
+            HUNDRED,
             key("other", "sales"),
-            hundred));
+            HUNDRED));
 
     try (MisoNode node = LocalNodes.start(directory);
         Miso function = LocalNodes.function(node)) {
@@ -76,6 +79,31 @@ final class SetAsideCommandTest {
       assertThat(run(node, 0, "set-aside --restore --json")).contains("\"done\":1");
       assertThat(run(node, 0, "get other sales")).contains("100");
       assertThat(run(node, 0, "status")).doesNotContain("set aside");
+    }
+  }
+
+  @Test
+  void restorationWithoutAPeer_succeedsWithAWarning_andKeepsTheValueSetAside() throws IOException {
+    Path data = directory.resolve("node");
+    try (MisoNode node = LocalNodes.start(data);
+        Miso function = LocalNodes.function(node)) {
+      try (MisoNode peer = LocalNodes.start(directory.resolve("peer"), node);
+          Miso other = LocalNodes.function(peer)) {
+        other.statefulObject().getPNCounter("sales").add(11);
+        assertThat(other.statefulObject().sync(Duration.ofSeconds(30)).acknowledged())
+            .hasSize(1);
+      }
+      ExportFile.write(
+          ExportFile.in(data, new NodeId(1, 2), 0), Map.of(key("kept", "sales"), HUNDRED));
+
+      assertThat(run(node, 0, "set-aside --restore"))
+          .contains(
+              "unconfirmed: PNCounter 'sales'",
+              "restored 1 value\n",
+              "warning: the node keeps 1 restored value set aside");
+      assertThat(run(node, 0, "set-aside --restore --json")).contains("\"unconfirmed\":1");
+      assertThat(function.statefulObject().getPNCounter("sales").getValue()).isEqualTo(111);
+      assertThat(run(node, 0, "set-aside")).contains("1 value set aside");
     }
   }
 }

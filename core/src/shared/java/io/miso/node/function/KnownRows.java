@@ -44,6 +44,10 @@ public final class KnownRows {
     directory.publish(directory.view().gone(node, 1));
   }
 
+  public static void merge(FunctionDirectory directory, FunctionTable table) {
+    directory.publish(directory.view().merge(table));
+  }
+
   /** What a node knows that runs the function alone. */
   public static FunctionDirectory directory(NodeId self, String function) {
     FunctionDirectory directory = new FunctionDirectory(self);
@@ -55,7 +59,7 @@ public final class KnownRows {
   public static FunctionDirectory running(NodeId self, String function, NodeId... peers) {
     FunctionDirectory directory = new FunctionDirectory(self);
     for (NodeId peer : peers) {
-      directory.publish(directory.view().merge(table(row(peer, 1, function, true))));
+      merge(directory, table(row(peer, 1, function, true)));
     }
     return directory;
   }

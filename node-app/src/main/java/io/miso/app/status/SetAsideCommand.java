@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     name = "set-aside",
     description = {
       "List, restore or discard the values that a node has set aside because a peer may have deleted them.",
-      "Exits with 1 if a NAME is not found, a value stays set aside after --restore, or a file is damaged. A repetition counts no value twice, but brings back one that was deleted meanwhile."
+      "Exits with 1 if a NAME is not found, a value was not restored, or a file is damaged. A repetition counts no value twice."
     })
 public final class SetAsideCommand implements Callable<Integer> {
   /** Each value of a page may have to wait for its initial fetch. */
@@ -82,6 +82,7 @@ public final class SetAsideCommand implements Callable<Integer> {
   private long done;
   private long expired;
   private long remaining;
+  private long unconfirmed;
   private long damaged;
 
   @Override
@@ -105,6 +106,12 @@ public final class SetAsideCommand implements Callable<Integer> {
     output.print(
         () -> List.of(summary(action)),
         () -> action == Action.LIST ? List.of() : List.of(totals()));
+    if (unconfirmed > 0) {
+      System.err.println(
+          "warning: the node keeps " + Plural.of(unconfirmed, "restored value")
+              + " set aside, because a node that may remember an earlier deletion has not answered."
+              + " Once all nodes are connected, repeat the command, or discard each value that is still there");
+    }
     requireMatches(action);
     return damaged > 0 || (restores && remaining > 0) ? 1 : 0;
   }
@@ -143,9 +150,11 @@ public final class SetAsideCommand implements Callable<Integer> {
     done += page.getDone();
     expired += page.getExpired();
     remaining += page.getValuesCount();
+    unconfirmed += page.getUnconfirmedCount();
     damaged += page.getDamageCount();
     page.getDamageList().forEach(message -> System.err.println(Printable.of(message)));
     return print("kept", page.getKeptList())
+        && print("unconfirmed", page.getUnconfirmedList())
         && print(restores ? "not restored" : "set aside", page.getValuesList());
   }
 
@@ -190,7 +199,16 @@ public final class SetAsideCommand implements Callable<Integer> {
   }
 
   private Map<String, Long> totals() {
-    return new TreeMap<>(
-        Map.of("done", done, "expired", expired, "remaining", remaining, "damaged", damaged));
+    return new TreeMap<>(Map.of(
+        "done",
+        done,
+        "unconfirmed",
+        unconfirmed,
+        "expired",
+        expired,
+        "remaining",
+        remaining,
+        "damaged",
+        damaged));
   }
 }

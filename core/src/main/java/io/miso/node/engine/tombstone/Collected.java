@@ -30,12 +30,7 @@ public final class Collected {
   /** @param collectAfter the time within which a tombstone is dropped */
   public Collected(NodeClock clock, Duration collectAfter) {
     this.clock = clock;
-    this.rememberedMs = memory(collectAfter).toMillis();
-  }
-
-  /** Returns how long a node remembers a tombstone that it has dropped. */
-  public static Duration memory(Duration collectAfter) {
-    return collectAfter.multipliedBy(RETENTIONS);
+    this.rememberedMs = collectAfter.multipliedBy(RETENTIONS).toMillis();
   }
 
   /**
@@ -63,9 +58,13 @@ public final class Collected {
     return lastingBeyond(key, clock.steadyMillis()).map(Published::transientState);
   }
 
-  /** Returns the {@linkplain #recent recent} tombstone of a key, if it {@linkplain #isRestorable may be replicated again}. */
-  public synchronized Optional<Published> restorable(CrdtKey key) {
-    return isRestorable(key) ? lastingBeyond(key, clock.steadyMillis()) : Optional.empty();
+  /** @param isRestorable see {@link Collected#isRestorable} */
+  public record Remembered(Published tombstone, boolean isRestorable) {}
+
+  /** Like {@link #recent}, in the form that a peer is sent. */
+  public synchronized Optional<Remembered> remembered(CrdtKey key) {
+    return lastingBeyond(key, clock.steadyMillis())
+        .map(tombstone -> new Remembered(tombstone, isRestorable(key)));
   }
 
   /** Returns true if a dropped tombstone may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */

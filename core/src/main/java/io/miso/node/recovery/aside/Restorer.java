@@ -31,8 +31,14 @@ public record Restorer(
     NodeClock clock,
     BiConsumer<Incoming, Runnable> importer,
     BiConsumer<CrdtKey, FetchEnd> deletions) {
-  private static final String UNCONFIRMED =
-      "it was merged, but a node that could delete it again has not confirmed it. Once all nodes are connected, discard it here if the value is still there, or else restore it again";
+
+  /** How a restoration has ended, unless it was refused. */
+  enum Outcome {
+    RESTORED,
+    /** The value was merged, but a node that has not answered may remember an earlier deletion. */
+    UNCONFIRMED,
+    EXPIRED
+  }
 
   /** Creates a restorer that asks no peer for deletions. */
   public Restorer(
@@ -43,13 +49,13 @@ public record Restorer(
     this(engine, durability, clock, importer, (key, end) -> end.run());
   }
 
-  /** Restores a value. Returns false if it has expired. Fails with a {@link NotRestoredException} if it must stay set aside. */
-  CompletionStage<Boolean> restore(ExportLine line) {
+  /** Restores a value, or fails with a {@link NotRestoredException}. */
+  CompletionStage<Outcome> restore(ExportLine line) {
     CrdtKey key = line.key();
     Crdt<?> value = line.state();
     long nowMs = clock.millis();
     if (line.hasExpired(nowMs)) {
-      return CompletableFuture.completedStage(false);
+      return CompletableFuture.completedStage(Outcome.EXPIRED);
     }
     // The first read waits for peer discovery.
     return read(key)
@@ -58,10 +64,7 @@ public record Restorer(
           if (!isVisible) {
             throw NotRestoredException.superseded();
           }
-          if (!isAnswered) {
-            throw new NotRestoredException(UNCONFIRMED);
-          }
-          return true;
+          return isAnswered ? Outcome.RESTORED : Outcome.UNCONFIRMED;
         }));
   }
 

@@ -6,6 +6,7 @@ import io.miso.grpc.node.v1.SetAsideResponse;
 import io.miso.grpc.node.v1.SetAsideValue;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.UnavailableException;
+import io.miso.node.recovery.aside.Restorer.Outcome;
 import io.miso.node.session.frame.Failures;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /** One request of {@code miso set-aside}, which lists, restores or discards the selected values of one page. */
 record SetAsideCall(
@@ -32,8 +34,12 @@ record SetAsideCall(
   private static final String UNSAVED =
       "it was merged, but the node cannot write to its disk. Repair that, and restore again";
 
-  /** @param refusal why the value stays set aside; empty if it does not */
-  private record Result(long number, ExportLine line, boolean hasExpired, String refusal) {}
+  /**
+   * @param outcome null if the value was not restored
+   * @param refusal why a restoration has failed, or empty
+   */
+  private record Result(
+      long number, ExportLine line, @Nullable Outcome outcome, String refusal) {}
 
   CompletionStage<SetAsideResponse> run() {
     if (request.getAction() == Action.DISMISS_KEPT) {
@@ -68,7 +74,7 @@ record SetAsideCall(
 
   private CompletionStage<SetAsideResponse> handle(FilePage page) {
     List<Result> selected = page.lines().entrySet().stream()
-        .map(line -> new Result(line.getKey(), line.getValue(), false, ""))
+        .map(line -> new Result(line.getKey(), line.getValue(), null, ""))
         .toList();
     if (request.getAction() != Action.RESTORE) {
       return restorer.engine().scan(() -> finish(page, selected, true));
@@ -97,11 +103,11 @@ record SetAsideCall(
     ExportLine line = value.line();
     return restorer
         .restore(line)
-        .thenApply(isRestored -> new Result(value.number(), line, !isRestored, ""))
+        .thenApply(outcome -> new Result(value.number(), line, outcome, ""))
         .exceptionally(failure -> new Result(
             value.number(),
             line,
-            false,
+            null,
             failure.getCause() instanceof NotRestoredException refusal
                 ? String.valueOf(refusal.getMessage())
                 : Failures.refused(failure).message()));
@@ -117,17 +123,16 @@ record SetAsideCall(
     Set<Long> removed = new HashSet<>();
     int expired = 0;
     for (Result result : results) {
-      String refusal = result.refusal().isEmpty() && !isSaved && !result.hasExpired()
-          ? UNSAVED
-          : result.refusal();
-      if (removes && refusal.isEmpty()) {
-        removed.add(result.number());
-        expired += result.hasExpired() ? 1 : 0;
+      boolean hasExpired = result.outcome() == Outcome.EXPIRED;
+      String refusal =
+          result.refusal().isEmpty() && !isSaved && !hasExpired ? UNSAVED : result.refusal();
+      if (!removes || !refusal.isEmpty()) {
+        response.addValues(describe(result.line(), page).setRefusal(refusal));
+      } else if (result.outcome() == Outcome.UNCONFIRMED) {
+        response.addUnconfirmed(describe(result.line(), page));
       } else {
-        response.addValues(describe(result.line().key())
-            .setPreview(result.line().preview())
-            .setFile(page.file().toString())
-            .setRefusal(refusal));
+        removed.add(result.number());
+        expired += hasExpired ? 1 : 0;
       }
     }
     try {
@@ -135,7 +140,10 @@ record SetAsideCall(
     } catch (IOException e) {
       throw unavailable("update", e);
     }
-    return response.setDone(removed.size() - expired).setExpired(expired).build();
+    return response
+        .setDone(removed.size() - expired + response.getUnconfirmedCount())
+        .setExpired(expired)
+        .build();
   }
 
   private SetAsideResponse.Builder response() {
@@ -146,6 +154,10 @@ record SetAsideCall(
       keys.forEach(key -> response.addKept(describe(key)));
     }
     return response;
+  }
+
+  private static SetAsideValue.Builder describe(ExportLine line, FilePage page) {
+    return describe(line.key()).setPreview(line.preview()).setFile(page.file().toString());
   }
 
   private static SetAsideValue.Builder describe(CrdtKey key) {

@@ -1,26 +1,21 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** One fetch. It ends when it has reached its {@link Goal}, with the last answer, or at its deadline. Thread-safe. */
+/** One fetch. It ends with the last answer or at its deadline, and a fetch of a value already with the first complete answer. Thread-safe. */
 final class Fetch {
   private static final long EXTENSION_MS = 100;
-
-  /** The answers that end a fetch. */
-  enum Goal {
-    /** One complete answer. */
-    VALUE,
-    /** A complete answer of every peer, with its tombstones, including dropped ones. */
-    DELETIONS
-  }
 
   /**
    * How a fetch waits beyond its timeout for an open question.
@@ -51,8 +46,8 @@ final class Fetch {
     }
 
     @Override
-    public boolean seeksDeletions() {
-      return goal == Goal.DELETIONS;
+    public @Nullable DeletionQuestion deletions() {
+      return deletions.get(peer);
     }
 
     @Override
@@ -61,7 +56,7 @@ final class Fetch {
         answers++;
         hasAnswered = true;
         completeAnswers += complete ? 1 : 0;
-        if (complete && goal == Goal.VALUE) {
+        if (complete && seeksValue()) {
           end(Restored.FOUND);
         }
         close(this);
@@ -95,7 +90,7 @@ final class Fetch {
 
   private final ObjectKey object;
   private final String name;
-  private final Goal goal;
+  private final Map<FetchTarget, DeletionQuestion> deletions;
   private final FetchEnd end;
   private final PeerEvents events;
   private final List<Part> parts;
@@ -112,6 +107,7 @@ final class Fetch {
   /**
    * Creates a fetch that {@link #start} sends.
    *
+   * @param deletions the question for each peer, or empty for a fetch of a value
    * @param deadlineMs when every peer must have responded
    * @param timeoutAtMs when the fetch also stops waiting for deferred answers
    * @param required returns the peers whose answers the fetch awaits beyond both times
@@ -119,8 +115,8 @@ final class Fetch {
   Fetch(
       ObjectKey object,
       String name,
-      Goal goal,
       List<FetchTarget> peers,
+      Map<FetchTarget, DeletionQuestion> deletions,
       long deadlineMs,
       long timeoutAtMs,
       Supplier<Stream<FetchTarget>> required,
@@ -129,7 +125,7 @@ final class Fetch {
       PeerEvents events) {
     this.object = object;
     this.name = name;
-    this.goal = goal;
+    this.deletions = deletions;
     this.deadlineMs = deadlineMs;
     this.timeoutAtMs = timeoutAtMs;
     this.required = required;
@@ -181,6 +177,10 @@ final class Fetch {
     }
   }
 
+  private boolean seeksValue() {
+    return deletions.isEmpty();
+  }
+
   private boolean isPatient() {
     return deadlineMs < patience.untilMs()
         && parts.stream().anyMatch(part -> !part.closed && patience.peers().test(part.peer));
@@ -207,10 +207,10 @@ final class Fetch {
       return;
     }
     over = true;
-    if (goal == Goal.VALUE) {
+    if (seeksValue()) {
       events.restored(result);
     }
-    if (goal == Goal.VALUE
+    if (seeksValue()
         ? answers > 0 && result != Restored.TIMEOUT
         : completeAnswers == parts.size()) {
       end.run();

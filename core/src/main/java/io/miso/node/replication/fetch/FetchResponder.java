@@ -27,11 +27,10 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
     List<CrdtAddress> addresses = Frames.spelledOut(request.getAddressesList());
     OutgoingStates states = new OutgoingStates();
     long room = FetchReply.room(maxFrameBytes);
-    boolean[] deletions = OpenQuestions.flags(request.getDeletionsList(), addresses.size());
     for (int i = 0; i < addresses.size(); i++) {
       CrdtAddress address = addresses.get(i);
       if (!address.getName().isEmpty()
-          && !deletions[i]
+          && !request.containsDeletions(i)
           && copies.areOwnChangesSaved(address)
           && !link.mustRelay(Frames.object(address), address.getName())) {
         List<Copies.Copy> replicas = copies.asked(address);
@@ -49,11 +48,12 @@ record FetchResponder(Copies copies, PeerFetches.Link link) {
         }
       }
       answer.addDeferred(i);
-      deferred.add(RestoreRequest.newBuilder()
-          .setRequest(request.getFirst() + i)
-          .setAddress(address)
-          .setDeletions(deletions[i] && !address.getName().isEmpty())
-          .build());
+      RestoreRequest.Builder later =
+          RestoreRequest.newBuilder().setRequest(request.getFirst() + i).setAddress(address);
+      if (request.containsDeletions(i) && !address.getName().isEmpty()) {
+        later.setDeletions(request.getDeletionsOrThrow(i));
+      }
+      deferred.add(later.build());
     }
     link.send(PeerFrame.newBuilder()
         .setFetchAnswer(answer.addAllStates(states.encode()))

@@ -1,5 +1,6 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
@@ -13,16 +14,18 @@ import io.miso.node.identity.NodeId;
 import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.RestoreMode;
-import io.miso.node.replication.fetch.Fetch.Goal;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
+import io.miso.node.replication.sync.SyncPlan;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.Grant;
 import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,7 +52,6 @@ public final class Fetches {
    * @param waitForNear the functions whose writes wait for the near peers
    * @param stored the functions of which the node had data at its start
    * @param firstRound completes when a function need not wait for peer discovery any more
-   * @param tombstoneMemory how long a node remembers a tombstone that it has dropped
    * @param peers returns null for a node that is not a known peer
    */
   public record Scope(
@@ -61,7 +63,6 @@ public final class Fetches {
       Topology topology,
       Function<String, CompletionStage<Void>> firstRound,
       StartupPace pace,
-      Duration tombstoneMemory,
       Function<NodeId, @Nullable FetchTarget> peers,
       HeapRoom heap,
       PeerEvents events) {}
@@ -80,7 +81,6 @@ public final class Fetches {
   private final long nearDeadlineMs;
   private final FetchDeadlines deadlines;
   private final Loading loading;
-  private final long startedMs;
 
   public Fetches(Scope scope, Timer timer) {
     this.scope = scope;
@@ -88,8 +88,7 @@ public final class Fetches {
     this.nearDeadlineMs =
         Math.min(timeoutMs, 2 * scope.settings().near().toMillis() + NEAR_GRACE_MS);
     this.deadlines = new FetchDeadlines(scope.clock(), timer, nearDeadlineMs);
-    this.startedMs = scope.clock().steadyMillis();
-    this.loading = new Loading(scope.stored(), scope.pace(), startedMs);
+    this.loading = new Loading(scope.stored(), scope.pace(), scope.clock().steadyMillis());
   }
 
   /** See {@link io.miso.node.engine.table.Replication#restoresAtOnce}. */
@@ -134,64 +133,53 @@ public final class Fetches {
     send(
         object,
         name,
-        Goal.VALUE,
         selection,
+        Map.of(),
         patience(peer -> loading.needsAnswerOf(peer, function), function, patienceMs),
         end);
   }
 
-  /** Joins the tombstones of a name from all holders in this site and the sites above, including dropped ones. The fetch is unanswered if any of those nodes is offline or silent. */
+  /** Joins the tombstones of a name, including dropped ones, from all nodes that could send them. The fetch is unanswered if any of those nodes is offline or silent. */
   public void fetchDeletions(ObjectKey object, String name, FetchEnd end) {
-    fetchDeletions(
-        object,
-        name,
-        select(object.function(), object, name, RestoreMode.ALWAYS).peers(),
-        missesPeer(object.function()) || missesParent(object, name) || missesChild(object, name)
-            ? end::unanswered
-            : end);
+    send(object, name, planOfSite(object, name, SiteNames.OWN, SyncPlan.MAX_HOPS), end);
   }
 
-  private boolean missesPeer(String function) {
-    return scope.view().get().holdingPeers(function).stream()
-        .map(scope.peers())
-        .anyMatch(peer -> peer == null || !peer.connected);
+  /**
+   * Continues another node's {@link #fetchDeletions}.
+   *
+   * @param from the key of that node's site, or {@link SiteNames#OWN}
+   */
+  public void relayDeletions(
+      ObjectKey object, String name, DeletionQuestion asked, String from, FetchEnd end) {
+    DeletionPlan plan = from.equals(SiteNames.OWN)
+        ? DeletionPlan.ofRelay(asked, scope.view().get(), scope.topology().connections())
+        : planOfSite(object, name, from, Math.min(asked.getHops(), SyncPlan.MAX_HOPS));
+    send(object, name, plan, end);
   }
 
-  /** Child sites are not asked. This node remembers their tombstones too, except those from before its start. */
-  private boolean missesChild(ObjectKey object, String name) {
-    return scope.clock().steadyMillis() - startedMs < scope.tombstoneMemory().toMillis()
-        && scope.view().get().holdingSites(object, name).stream()
-            .anyMatch(site -> !site.key().equals(SiteNames.PARENT));
+  private DeletionPlan planOfSite(ObjectKey object, String name, String from, int hops) {
+    return DeletionPlan.ofSite(
+        object, name, from, hops, scope.view().get(), scope.topology().connections());
   }
 
-  /** A parent that was never reached may hold any name. */
-  private boolean missesParent(ObjectKey object, String name) {
-    FunctionView view = scope.view().get();
-    boolean mayHold = view.hasReachedParent()
-        ? view.holdingSites(object, name).stream()
-            .anyMatch(site -> site.key().equals(SiteNames.PARENT))
-        : view.hasParent();
-    return mayHold && upstream(object.function(), object, name).isEmpty();
-  }
-
-  /** Like {@link #fetchDeletions}, for a peer of this site, which asks the other peers itself. */
-  public void fetchDeletionsOfParent(ObjectKey object, String name, FetchEnd end) {
-    fetchDeletions(
-        object,
-        name,
-        Stream.ofNullable(parent(object, name)).toList(),
-        missesParent(object, name) ? end::unanswered : end);
-  }
-
-  private void fetchDeletions(
-      ObjectKey object, String name, List<FetchTarget> peers, FetchEnd end) {
-    if (peers.isEmpty()) {
-      end.run();
+  private void send(ObjectKey object, String name, DeletionPlan plan, FetchEnd end) {
+    Map<FetchTarget, DeletionQuestion> questions = new LinkedHashMap<>();
+    plan.questions().forEach((node, question) -> {
+      FetchTarget peer = scope.peers().apply(node);
+      if (peer != null && peer.connected) {
+        questions.put(peer, question);
+      }
+    });
+    FetchEnd last =
+        plan.isComplete() && questions.size() == plan.questions().size() ? end : end::unanswered;
+    if (questions.isEmpty()) {
+      last.run();
       return;
     }
+    Selection selection = new Selection(List.copyOf(questions.keySet()), timeoutMs);
     Fetch.Patience patience = new Fetch.Patience(
         FetchTarget::isReachable, scope.clock().steadyMillis() + MAX_DELETIONS_WAIT_MS);
-    send(object, name, Goal.DELETIONS, new Selection(peers, timeoutMs), patience, end);
+    send(object, name, selection, questions, patience, last);
   }
 
   /** Only a reachable peer that has not confirmed the function is worth waiting for. One that cannot save does not answer. */
@@ -223,8 +211,8 @@ public final class Fetches {
       send(
           object,
           name,
-          Goal.VALUE,
           selection,
+          Map.of(),
           patience(peer -> true, object.function(), Loading.RELAY_MS),
           end);
     }
@@ -325,16 +313,16 @@ public final class Fetches {
   private void send(
       ObjectKey object,
       String name,
-      Goal goal,
       Selection selection,
+      Map<FetchTarget, DeletionQuestion> deletions,
       Fetch.Patience patience,
       FetchEnd end) {
     long nowMs = scope.clock().steadyMillis();
     Fetch fetch = new Fetch(
         object,
         name,
-        goal,
         selection.peers(),
+        deletions,
         nowMs + selection.deadlineMs(),
         nowMs + Math.max(timeoutMs, selection.deadlineMs()),
         () -> requiredPeers(object.function(), nowMs),

@@ -1,6 +1,7 @@
 package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.PeerFrame;
@@ -54,8 +55,9 @@ final class OpenQuestions {
     @Nullable ObjectKey before = null;
     for (Question question : questions) {
       open.put(first + request.getAddressesCount(), question);
-      if (question.seeksDeletions()) {
-        request.addDeletions(request.getAddressesCount());
+      DeletionQuestion deletions = question.deletions();
+      if (deletions != null) {
+        request.putDeletions(request.getAddressesCount(), deletions);
       }
       CrdtAddress address = Frames.shortAddress(question.object(), question.name(), before);
       request.addAddresses(address);
@@ -66,7 +68,7 @@ final class OpenQuestions {
 
   /** Takes an answer whose states are joined. */
   void answered(RestoreAnswer answer) {
-    close(answer.getRequest(), answer.getComplete());
+    close(answer.getRequest(), answer.getComplete(), answer.getHasAllDeletions());
   }
 
   /** Takes an answer whose states are joined. Returns when its request was sent, unless that is forgotten. */
@@ -80,7 +82,7 @@ final class OpenQuestions {
     for (int i = 0; i < sent.count(); i++) {
       long number = answer.getFirst() + i;
       if (!deferred[i]) {
-        close(number, complete[i]);
+        close(number, complete[i], false);
       } else if (open.containsKey(number)) {
         open.get(number).deferred();
       }
@@ -88,8 +90,7 @@ final class OpenQuestions {
     return OptionalLong.of(sent.atMs());
   }
 
-  /** Converts a list of indexes to flags, and ignores those that are out of range. */
-  static boolean[] flags(List<Integer> indexes, int count) {
+  private static boolean[] flags(List<Integer> indexes, int count) {
     boolean[] flags = new boolean[count];
     for (int index : indexes) {
       if (index >= 0 && index < count) {
@@ -99,10 +100,10 @@ final class OpenQuestions {
     return flags;
   }
 
-  private void close(long number, boolean complete) {
+  private void close(long number, boolean complete, boolean hasAllDeletions) {
     Question question = open.remove(number);
     if (question != null) {
-      question.answered(complete);
+      question.answered(question.deletions() == null ? complete : hasAllDeletions);
     }
   }
 

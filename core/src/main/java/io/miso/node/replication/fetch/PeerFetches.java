@@ -3,6 +3,7 @@ package io.miso.node.replication.fetch;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BulkProgress;
 import io.miso.grpc.replication.v1.CrdtAddress;
+import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FunctionRow;
@@ -349,10 +350,12 @@ public final class PeerFetches {
       if (!discardIfObsolete(question)) {
         questions.add(question);
         ObjectKey object = question.object();
+        DeletionQuestion deletions = question.deletions();
         chars += ADDRESS_CHARS
             + object.function().length()
             + object.objectId().length()
-            + question.name().length();
+            + question.name().length()
+            + (deletions == null ? 0 : deletions.getSerializedSize());
       }
     }
     return questions;

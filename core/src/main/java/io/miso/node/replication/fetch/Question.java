@@ -1,6 +1,8 @@
 package io.miso.node.replication.fetch;
 
+import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.node.operation.ObjectKey;
+import org.jspecify.annotations.Nullable;
 
 /** A name that one peer is asked about. Exactly one of {@link #answered} and {@link #unanswered} follows. */
 public interface Question {
@@ -9,9 +11,9 @@ public interface Question {
   /** Returns the name, or the empty string for the whole object. */
   String name();
 
-  /** See {@code RestoreRequest.deletions}. */
-  default boolean seeksDeletions() {
-    return false;
+  /** Returns null unless the question belongs to a fetch of deletions. */
+  default @Nullable DeletionQuestion deletions() {
+    return null;
   }
 
   /** Reports the peer's answer, after its states were joined. */

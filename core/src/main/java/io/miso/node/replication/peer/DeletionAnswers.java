@@ -2,10 +2,9 @@ package io.miso.node.replication.peer;
 
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CrdtAddress;
-import io.miso.node.engine.replica.Published;
+import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.engine.tombstone.Collected;
 import io.miso.node.operation.CrdtKey;
-import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import java.util.ArrayList;
@@ -15,18 +14,13 @@ import java.util.function.Consumer;
 
 /** Serves one peer's {@linkplain io.miso.node.replication.fetch.Fetches#fetchDeletions fetches of deletions}. It runs on the peer's actor. */
 public final class DeletionAnswers {
-  /** Further questions get an incomplete answer. One restoration asks 64 at a time. */
-  private static final int MAX_RELAYED = 1_024;
+  /** Further questions get an incomplete answer. One restoration asks 64 at a time, and a hub may pass each on to all its children. */
+  private static final int MAX_RELAYED = 256;
 
   /** Access to the dropped tombstones of this node and of further nodes. */
   public interface Source {
-    /** Returns true if joins still apply a dropped tombstone under the key. */
-    default boolean remembersTombstone(CrdtKey key) {
-      return false;
-    }
-
-    /** See {@link Collected#restorable}. */
-    default Optional<Published> restorableTombstone(CrdtKey key) {
+    /** See {@link Collected#remembered}. */
+    default Optional<Collected.Remembered> droppedTombstone(CrdtKey key) {
       return Optional.empty();
     }
 
@@ -35,13 +29,13 @@ public final class DeletionAnswers {
      *
      * @param fetched runs in the actor, and receives true if all of those nodes have answered
      */
-    default void relayDeletions(ObjectKey object, String name, Consumer<Boolean> fetched) {
+    default void relayDeletions(RestoreRequest request, Consumer<Boolean> fetched) {
       fetched.accept(true);
     }
   }
 
   /** @param isComplete false if this node withholds a tombstone that it still applies */
-  record Tombstones(List<Copies.Copy> copies, boolean isComplete) {}
+  record Answer(List<Copies.Copy> states, boolean isComplete) {}
 
   private final Copies copies;
   private final Source source;
@@ -52,38 +46,43 @@ public final class DeletionAnswers {
     this.source = source;
   }
 
-  /** See {@link Source#relayDeletions}. */
-  void relay(CrdtAddress address, Consumer<Boolean> fetched) {
+  /** See {@link Source#relayDeletions}. A name outside an uplink's grant is not passed on. */
+  void relay(RestoreRequest request, Consumer<Boolean> fetched) {
+    if (!copies.maySend(
+        Frames.object(request.getAddress()), request.getAddress().getName())) {
+      fetched.accept(true);
+      return;
+    }
     if (relayed >= MAX_RELAYED) {
       fetched.accept(false);
       return;
     }
     relayed++;
-    source.relayDeletions(Frames.object(address), address.getName(), isComplete -> {
+    source.relayDeletions(request, isComplete -> {
       relayed--;
       fetched.accept(isComplete);
     });
   }
 
   /** Returns the tombstones under a name, and the small replicas, which may contain a deletion too. Joins ignore the dropped tombstone of a key that has a replica again, so this does too. */
-  Tombstones of(CrdtAddress address) {
+  Answer of(CrdtAddress address) {
     List<Copies.Copy> replicas =
         copies.asked(address).stream().filter(each -> !each.latest().isEmpty()).toList();
-    List<Copies.Copy> tombstones = new ArrayList<>(replicas);
+    List<Copies.Copy> states = new ArrayList<>(replicas);
     // Each part of a large collection would fetch all of it again.
-    tombstones.removeIf(
+    states.removeIf(
         each -> each.latest().isLive() && each.latest().weight() > Collected.MAX_WEIGHT);
     boolean isComplete = true;
     for (CrdtType type : CrdtType.values()) {
       CrdtKey key = new CrdtKey(Frames.object(address), address.getName(), type);
-      if (copies.maySend(key)
-          && source.remembersTombstone(key)
-          && replicas.stream().noneMatch(each -> each.key().equals(key))) {
-        Optional<Published> dropped = source.restorableTombstone(key);
-        dropped.ifPresent(tombstone -> tombstones.add(new Copies.Copy(key, tombstone)));
-        isComplete &= dropped.isPresent();
+      if (copies.maySend(key) && replicas.stream().noneMatch(each -> each.key().equals(key))) {
+        Optional<Collected.Remembered> dropped = source.droppedTombstone(key);
+        dropped
+            .filter(Collected.Remembered::isRestorable)
+            .ifPresent(each -> states.add(new Copies.Copy(key, each.tombstone())));
+        isComplete &= dropped.map(Collected.Remembered::isRestorable).orElse(true);
       }
     }
-    return new Tombstones(tombstones, isComplete);
+    return new Answer(states, isComplete);
   }
 }

@@ -366,7 +366,7 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
     @Override
     public void answerLater(RestoreRequest request, long nowMs) {
-      if (request.getDeletions()) {
+      if (request.hasDeletions()) {
         answerDeletions(request, nowMs);
       } else {
         answer(request, nowMs);
@@ -863,15 +863,21 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   private void answerDeletions(RestoreRequest request, long nowMs) {
     StreamLink from = stream.link();
-    deletions.relay(request.getAddress(), isRelayed -> {
-      if (from == stream.link()) {
-        whenSafe(false, isSaved -> {
-          DeletionAnswers.Tombstones found = deletions.of(request.getAddress());
-          shipping.answerDeletions(
-              request, found.copies(), isRelayed && isSaved && found.isComplete(), this::send);
-          ship(nowMs);
-          effects.wakeAfter(0);
-        });
+    deletions.relay(request, isRelayed -> {
+      if (from != stream.link()) {
+        return;
+      }
+      Consumer<Boolean> answer = isSaved -> {
+        DeletionAnswers.Answer found = deletions.of(request.getAddress());
+        shipping.answerDeletions(
+            request, found.states(), isRelayed && isSaved && found.isComplete(), this::send);
+        ship(nowMs);
+        effects.wakeAfter(0);
+      };
+      if (copies.areSaved(request.getAddress())) {
+        answer.accept(true);
+      } else {
+        whenSafe(false, answer);
       }
     });
   }

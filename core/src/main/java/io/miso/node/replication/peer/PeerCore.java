@@ -10,12 +10,14 @@ import io.miso.grpc.replication.v1.FunctionTable;
 import io.miso.grpc.replication.v1.Goodbye;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RelayRequest;
+import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.engine.tombstone.Collected;
 import io.miso.node.function.Topology;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -53,6 +55,7 @@ import io.miso.node.runtime.Routine;
 import io.miso.node.runtime.Runner;
 import io.miso.node.site.Prefixes;
 import io.miso.node.site.SiteLink;
+import io.miso.node.site.SiteNames;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -835,7 +838,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
     public boolean mustRelay(ObjectKey object, String name) {
       Fetches fetches = table.fetches.getNow(null);
       return fetches != null
-          && mayRelay(object, name)
+          && (uplink == null || (!uplink.isToParent() && uplink.mayRead(object, name)))
           && fetches.mustRelay(object, name, uplink != null);
     }
 
@@ -861,31 +864,24 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public boolean remembersTombstone(CrdtKey key) {
-      return scope.objects().droppedTombstones().recent(key).isPresent();
+    public Optional<Collected.Remembered> droppedTombstone(CrdtKey key) {
+      return scope.objects().droppedTombstones().remembered(key);
     }
 
     @Override
-    public Optional<Published> restorableTombstone(CrdtKey key) {
-      return scope.objects().droppedTombstones().restorable(key);
-    }
-
-    @Override
-    public void relayDeletions(ObjectKey object, String name, Consumer<Boolean> fetched) {
+    public void relayDeletions(RestoreRequest request, Consumer<Boolean> fetched) {
       Fetches fetches = table.fetches.getNow(null);
-      FetchEnd end =
-          FetchEnd.reporting(isAnswered -> runner.tell(core -> fetched.accept(isAnswered)));
-      if (fetches == null || !mayRelay(object, name)) {
-        fetched.accept(fetches != null);
-      } else if (uplink == null) {
-        fetches.fetchDeletionsOfParent(object, name, end);
-      } else {
-        fetches.fetchDeletions(object, name, end);
+      if (fetches == null) {
+        fetched.accept(false);
+        return;
       }
-    }
-
-    private boolean mayRelay(ObjectKey object, String name) {
-      return uplink == null || (!uplink.isToParent() && uplink.mayRead(object, name));
+      SiteLink from = peer.identity().uplink();
+      fetches.relayDeletions(
+          Frames.object(request.getAddress()),
+          request.getAddress().getName(),
+          request.getDeletions(),
+          from == null ? SiteNames.OWN : from.key(),
+          FetchEnd.reporting(isAnswered -> runner.tell(core -> fetched.accept(isAnswered))));
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.ParentSite;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
-import io.miso.node.engine.tombstone.Collected;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.function.Connections;
@@ -115,7 +114,6 @@ public final class PeerReplication implements Replication {
             directory.topology(),
             ofPeers.firstRound(),
             ofPeers.pace(),
-            Collected.memory(ofPeers.settings().replication().collectAfter()),
             table::fetchTarget,
             ofPeers.heap(),
             ofPeers.events()),

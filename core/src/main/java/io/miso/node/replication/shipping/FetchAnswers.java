@@ -135,6 +135,7 @@ public final class FetchAnswers {
   }
 
   private static PeerFrame incomplete(RestoreAnswer answer) {
-    return Frames.restoreAnswer(answer.toBuilder().setComplete(false).build());
+    return Frames.restoreAnswer(
+        answer.toBuilder().clearComplete().clearHasAllDeletions().build());
   }
 }

@@ -229,13 +229,15 @@ public final class Shipping {
   /** Answers a fetch of deletions. Large tombstones are sent before the answer. */
   public void answerDeletions(
       RestoreRequest request,
-      List<Copies.Copy> tombstones,
+      List<Copies.Copy> states,
       boolean isComplete,
       Consumer<PeerFrame> peer) {
-    FetchReply reply = FetchReply.ofDeletions(tombstones, FetchReply.room(to.maxFrameBytes()));
+    FetchReply reply = FetchReply.ofDeletions(states, FetchReply.room(to.maxFrameBytes()));
     answers.send(
         Frames.object(request.getAddress()),
-        reply.answer(request.getRequest()).toBuilder().setComplete(isComplete).build(),
+        reply.answer(request.getRequest()).toBuilder()
+            .setHasAllDeletions(isComplete)
+            .build(),
         reply.left(),
         Optional::empty,
         lastSequence,

@@ -21,6 +21,7 @@ import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.KnownRows;
+import io.miso.node.function.Topology;
 import io.miso.node.identity.NodeId;
 import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.CrdtKey;
@@ -57,6 +58,7 @@ final class FetchesCoreTest {
   private final FunctionView view = KnownRows.runningToo(
           TestNodes.id(1), "f", TestNodes.id(2), TestNodes.id(3))
       .view();
+  private final Topology topology = new FunctionDirectory(TestNodes.id(1)).topology();
   private final HeldCopies copies = new HeldCopies();
   private final HeapRoom heap = new HeapRoom();
   private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
@@ -76,10 +78,9 @@ final class FetchesCoreTest {
             Set.of(),
             () -> nowMs,
             () -> view,
-            new FunctionDirectory(TestNodes.id(1)).topology(),
+            topology,
             function -> firstRound,
             pace,
-            Duration.ofMinutes(10),
             targets::get,
             heap,
             new PeerEvents()),
@@ -97,6 +98,7 @@ final class FetchesCoreTest {
     private Remote(PeerIdentity identity) {
       peer = new PeerFetches(SETTINGS, identity, view.ownRow(), copies, this);
       targets.put(identity.id(), peer.target());
+      topology.setPeer(identity.id(), true);
       peer.attached(identity, nowMs);
     }
 
@@ -118,6 +120,16 @@ final class FetchesCoreTest {
           PeerFrame.newBuilder()
               .setFetchAnswer(answer.setFirst(last().getFirst()))
               .build(),
+          nowMs);
+    }
+
+    private void answerDeletions(boolean hasAll) throws MalformedStateException {
+      answer(FetchAnswer.newBuilder().addDeferred(0));
+      peer.take(
+          Frames.restoreAnswer(RestoreAnswer.newBuilder()
+              .setRequest(last().getFirst())
+              .setHasAllDeletions(hasAll)
+              .build()),
           nowMs);
     }
 
@@ -182,23 +194,35 @@ final class FetchesCoreTest {
     Remote two = remote(2).caughtUp();
     Remote three = remote(3).caughtUp();
     fetch("value");
-    assertThat(two.last().getDeletionsList()).isEmpty();
+    assertThat(two.last().getDeletionsMap()).isEmpty();
     two.answer(FetchAnswer.newBuilder().addComplete(0));
     three.answer(FetchAnswer.newBuilder());
 
     fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
-    assertThat(three.last().getDeletionsList()).containsExactly(0);
-    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    assertThat(three.last().getDeletionsMap()).containsOnlyKeys(0);
+    two.answerDeletions(true);
     pass(3_000);
     assertThat(ended).containsExactly("value");
 
-    three.answer(FetchAnswer.newBuilder().addComplete(0));
+    three.answerDeletions(true);
     assertThat(ended).containsExactly("value", "deleted");
 
     fetches.fetchDeletions(OBJECT, "withheld", end("withheld"));
-    two.answer(FetchAnswer.newBuilder().addComplete(0));
-    three.answer(FetchAnswer.newBuilder());
+    two.answerDeletions(true);
+    three.answerDeletions(false);
     assertThat(ended).endsWith("withheld unanswered");
+  }
+
+  @Test
+  void fetchOfDeletions_isUnanswered_ifAnOlderPeerSendsOnlyTheValue() throws Exception {
+    Remote two = remote(2).caughtUp();
+    Remote three = remote(3).caughtUp();
+    fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
+
+    two.answerDeletions(true);
+    three.answer(FetchAnswer.newBuilder().addComplete(0));
+
+    assertThat(ended).containsExactly("deleted unanswered");
   }
 
   @Test
@@ -206,7 +230,7 @@ final class FetchesCoreTest {
     Remote two = remote(2).caughtUp();
     remote(3).caughtUp();
     fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
-    two.answer(FetchAnswer.newBuilder().addComplete(0));
+    two.answerDeletions(true);
 
     pass(11_000);
 
