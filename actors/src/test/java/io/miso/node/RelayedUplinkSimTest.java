@@ -48,6 +48,26 @@ final class RelayedUplinkSimTest {
     assertThat(sites.replicas(HUB)).isOne();
   }
 
+  @Test
+  void writes_reachTheParent_afterTheDirectConnectionHasBroken() {
+    sites.start("cloud", "");
+    sites.start("shop", "cloud", Map.of());
+    sites.start("shop", "");
+    sites.start("shop", "");
+    sites.run(TILL);
+    sites.advance(30);
+    sites
+        .cluster
+        .network()
+        .partition(SimulatedCluster.addressOf(GATEWAY), SimulatedCluster.addressOf(TILL));
+    sites.add(TILL, SALES, 5);
+    sites.advance(25);
+
+    assertThat(sites.replicas(HUB)).isOne();
+    assertThat(Sites.names(sites.sync(TILL, SALES, SyncScope.PARENT).acknowledged()))
+        .contains("node-" + HUB);
+  }
+
   @ParameterizedTest
   @ValueSource(ints = {HUB, TILL})
   void tombstones_areDroppedEverywhere(int deleting) {

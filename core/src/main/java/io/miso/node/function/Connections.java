@@ -17,16 +17,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** An immutable snapshot of the connections of this node and of its reachable peers, and the routes that follow from them. Ties go to the lowest node id. */
 public final class Connections {
+  /** Two reachable peers that both report that they do not reach the other. The report of one is not enough, because the other has probably failed. */
+  record Gap(NodeId one, NodeId other) {}
+
   private final NodeId self;
   private final Map<NodeId, PeerRoutes> peers;
   private final Set<NodeId> strangers;
+  private final List<Gap> lastingGaps;
   private final List<UplinkState> uplinks;
   private final Set<String> uplinkFunctions = new HashSet<>();
   private final Map<String, List<UplinkState>> reachableUplinks = new TreeMap<>();
@@ -34,15 +37,20 @@ public final class Connections {
   private final PrefixIndex<UplinkState> byOutgoing;
   private final Map<NodeId, List<NodeId>> missed = new ConcurrentHashMap<>();
 
-  /** @param peers the reachable nodes of this site, sorted */
+  /**
+   * @param peers the reachable nodes of this site, sorted
+   * @param lastingGaps those that have closed are ignored
+   */
   Connections(
       NodeId self,
       Map<NodeId, PeerRoutes> peers,
       Set<NodeId> strangers,
+      List<Gap> lastingGaps,
       List<UplinkState> uplinks) {
     this.self = self;
     this.peers = peers;
     this.strangers = strangers;
+    this.lastingGaps = lastingGaps.stream().filter(this::isOpen).toList();
     this.uplinks = uplinks;
     for (UplinkState uplink : uplinks) {
       uplinkFunctions.addAll(uplink.functions());
@@ -63,7 +71,7 @@ public final class Connections {
     reachableUplinks.forEach((key, links) -> routes.addSites(route(key, links)));
     Map<String, SiteRoute> relayed = new TreeMap<>();
     peers.forEach((peer, theirs) -> {
-      if (!theirs.sites().isEmpty() && needsRelay(peer)) {
+      if (needsRelay(peer)) {
         theirs
             .sites()
             .forEach((key, route) ->
@@ -75,10 +83,8 @@ public final class Connections {
     return routes;
   }
 
-  /** Only a peer's own report counts. If another peer misses it, it has probably failed, and this node has yet to notice. */
   private boolean needsRelay(NodeId peer) {
-    return peers.keySet().stream()
-        .anyMatch(other -> !other.equals(peer) && reportsMissing(peer, other));
+    return lastingGaps.stream().anyMatch(gap -> gap.one.equals(peer) || gap.other.equals(peer));
   }
 
   private static SiteRoute route(String key, List<UplinkState> links) {
@@ -141,7 +147,7 @@ public final class Connections {
             .toList();
   }
 
-  /** Returns the peers with an uplink to which this node relays a peer's request for a site. There are none in a full mesh. */
+  /** Returns the peers with an uplink to which this node relays a peer's request for a site. Each lacks a connection to some other peer. */
   public List<NodeId> relayedPeersLinkedTo(String key) {
     return peersLinkedTo(key).stream().filter(this::needsRelay).toList();
   }
@@ -227,11 +233,23 @@ public final class Connections {
         .findFirst();
   }
 
-  /** Visits the pairs of reachable peers that have never been connected to each other. */
-  void forEachStrangers(BiConsumer<NodeId, NodeId> visitor) {
-    peers.forEach((one, routes) -> routes.strangers().stream()
-        .filter(other -> one.compareTo(other) < 0 && routesOf(other).strangers().contains(one))
-        .forEach(other -> visitor.accept(one, other)));
+  /** Returns the current gaps, each with the lower id first. */
+  List<Gap> gaps() {
+    return peers.keySet().stream()
+        .flatMap(one -> missedBy(one).stream()
+            .filter(other -> one.compareTo(other) < 0)
+            .map(other -> new Gap(one, other)))
+        .filter(this::isOpen)
+        .toList();
+  }
+
+  /** Returns the gaps that have lasted for a check interval, and so need a relay. */
+  List<Gap> lastingGaps() {
+    return lastingGaps;
+  }
+
+  private boolean isOpen(Gap gap) {
+    return reportsMissing(gap.one, gap.other) && reportsMissing(gap.other, gap.one);
   }
 
   private PeerRoutes routesOf(NodeId peer) {

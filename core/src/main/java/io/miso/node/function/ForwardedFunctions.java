@@ -1,5 +1,6 @@
 package io.miso.node.function;
 
+import io.miso.node.function.Connections.Gap;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteNames;
@@ -25,21 +26,21 @@ final class ForwardedFunctions {
           .filter(entry -> entry.getRuns() || entry.getHolds())
           .forEach(entry -> kept.add(entry.getFunction()));
     }
-    connections.forEachStrangers((one, other) -> {
-      for (String function : view.wantedBy(one)) {
-        if (isShared(function, one, other, view)
-            && needsRelay(function, one, other, view, connections)) {
-          kept.add(function);
-        }
-      }
-    });
+    for (Gap gap : connections.lastingGaps()) {
+      sharedAcross(gap, view).stream()
+          .filter(function -> needsRelay(function, gap.one(), gap.other(), view, connections))
+          .forEach(kept::add);
+    }
     return kept;
   }
 
-  /** One of the nodes may only keep the function, as a gateway does. If both could, relays would keep it for each other forever. */
-  private static boolean isShared(String function, NodeId one, NodeId other, FunctionView view) {
-    return view.interestedPeers(function).contains(other)
-        && (view.runs(one, function) || view.runs(other, function));
+  /** One of the nodes may only keep a function, as a gateway does. If both could, relays would keep it for each other forever. */
+  private static Set<String> sharedAcross(Gap gap, FunctionView view) {
+    Set<String> shared = new TreeSet<>(view.runBy(gap.one()));
+    shared.addAll(view.runBy(gap.other()));
+    shared.retainAll(view.wantedBy(gap.one()));
+    shared.retainAll(view.wantedBy(gap.other()));
+    return shared;
   }
 
   /** Only runners count as relays. If keepers did, two nodes could both stop keeping at the same time. */

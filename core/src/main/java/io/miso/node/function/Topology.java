@@ -1,6 +1,7 @@
 package io.miso.node.function;
 
 import io.miso.grpc.replication.v1.Routes;
+import io.miso.node.function.Connections.Gap;
 import io.miso.node.identity.NodeId;
 import io.miso.node.site.SiteNames;
 import java.util.List;
@@ -28,6 +29,11 @@ public final class Topology {
   private Set<NodeId> unmet = Set.of();
 
   private Set<NodeId> strangers = Set.of();
+
+  /** The gaps at the last {@link #check}, and those of them that were there at the previous one too. */
+  private Set<Gap> gaps = Set.of();
+
+  private List<Gap> lastingGaps = List.of();
   private Routes own = Routes.getDefaultInstance();
 
   /** Null after a change. */
@@ -55,7 +61,8 @@ public final class Topology {
           reachable.put(node, routes.getOrDefault(node, PeerRoutes.UNKNOWN));
         }
       });
-      known = new Connections(self, reachable, strangers, List.copyOf(uplinks.values()));
+      known =
+          new Connections(self, reachable, strangers, lastingGaps, List.copyOf(uplinks.values()));
       connections = known;
       Routes latest = known.encode().setVersion(own.getVersion()).build();
       own = latest.equals(own) && own.getVersion() > 0
@@ -147,6 +154,17 @@ public final class Topology {
       strangers = lasting;
       connections = null;
     }
+    checkGaps();
+  }
+
+  private void checkGaps() {
+    List<Gap> current = connections().gaps();
+    List<Gap> lasting = current.stream().filter(gaps::contains).toList();
+    gaps = Set.copyOf(current);
+    if (!lasting.equals(lastingGaps)) {
+      lastingGaps = lasting;
+      connections = null;
+    }
   }
 
   /** Returns the time of day of the last check at which a site was online, if there was one since the start. */
@@ -160,8 +178,11 @@ public final class Topology {
     return isParentCurrent() ? Long.MAX_VALUE : parentCurrentAtMs;
   }
 
+  /** A route through a relay does not count, because the relay may not forward every function. */
   private boolean isParentCurrent() {
-    return connections().routesTo(SiteNames.PARENT).stream().anyMatch(route -> !route.getBehind());
+    Connections current = connections();
+    return current.reachesParent()
+        && current.routesTo(SiteNames.PARENT).stream().anyMatch(route -> !route.getBehind());
   }
 
   /** Returns why this node has no uplink to its parent; empty if it has one. */

@@ -148,6 +148,7 @@ public final class RightsRoutes implements OtherSites {
         : connections.peersTowards(key, mayRelay);
     // Each further peer would cost a round trip, only to report the same.
     return peers.stream()
+        .filter(peer -> from == null || !peer.equals(from.id()))
         .findFirst()
         .filter(peer -> connections.isLinked(peer, key) || mayRelay.test(peer))
         .filter(peer -> mayReach(peer, target));
