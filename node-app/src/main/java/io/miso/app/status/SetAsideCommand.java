@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     name = "set-aside",
     description = {
       "List, restore or discard the values that a node has set aside because a peer may have deleted them.",
-      "Exits with 1 if a NAME is not found, a value was not restored, or a file is damaged. A repetition counts no value twice."
+      "Exits with 1 if a NAME is not found, a value was not restored, or a file is damaged. A repetition counts no value twice, but can bring back one that was deleted meanwhile."
     })
 public final class SetAsideCommand implements Callable<Integer> {
   /** Each value of a page may have to wait for its initial fetch. */
@@ -110,7 +110,7 @@ public final class SetAsideCommand implements Callable<Integer> {
       System.err.println(
           "warning: the node keeps " + Plural.of(unconfirmed, "restored value")
               + " set aside, because a node that may remember an earlier deletion has not answered."
-              + " Once all nodes are connected, repeat the command, or discard each value that is still there");
+              + " Once all nodes are connected, restore each value again if it is missing and still wanted, and discard the others");
     }
     requireMatches(action);
     return damaged > 0 || (restores && remaining > 0) ? 1 : 0;

@@ -3,6 +3,7 @@ package io.miso.node.replication.fetch;
 import com.google.protobuf.ByteString;
 import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.node.function.Connections;
+import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.NeighbourSite;
 import io.miso.node.function.UplinkState;
@@ -33,12 +34,9 @@ record DeletionPlan(Map<NodeId, DeletionQuestion> questions, boolean isComplete)
    * @param hops how many more uplinks the question may cross
    */
   static DeletionPlan ofSite(
-      ObjectKey object,
-      String name,
-      String from,
-      int hops,
-      FunctionView view,
-      Connections connections) {
+      ObjectKey object, String name, String from, int hops, FunctionDirectory directory) {
+    FunctionView view = directory.view();
+    Connections connections = directory.topology().connections();
     Set<String> sites = writingSites(object, name, view);
     sites.remove(from);
     Set<NodeId> nodes = new LinkedHashSet<>(view.holdingPeers(object.function()));
@@ -46,18 +44,22 @@ record DeletionPlan(Map<NodeId, DeletionQuestion> questions, boolean isComplete)
     sites.stream()
         .filter(site -> connections.uplinkTo(site) == null)
         .forEach(site -> nodes.addAll(connections.peersLinkedTo(site)));
-    return route(nodes, sites, hops, connections);
+    return route(nodes, sites, hops, connections).completeOnlyIf(!directory.hasYetToMeetSite());
   }
 
   /** Plans for a node that a peer of its site has asked. */
-  static DeletionPlan ofRelay(DeletionQuestion asked, FunctionView view, Connections connections) {
+  static DeletionPlan ofRelay(DeletionQuestion asked, FunctionDirectory directory) {
     Set<ByteString> ids = Set.copyOf(asked.getNodesList());
-    List<NodeId> nodes = view.rows().keySet().stream()
+    List<NodeId> nodes = directory.view().rows().keySet().stream()
         .filter(node -> ids.contains(node.toBytes()))
         .toList();
-    DeletionPlan plan =
-        route(nodes, new LinkedHashSet<>(asked.getSitesList()), asked.getHops(), connections);
-    return new DeletionPlan(plan.questions, plan.isComplete && nodes.size() == ids.size());
+    Set<String> sites = new LinkedHashSet<>(asked.getSitesList());
+    return route(nodes, sites, asked.getHops(), directory.topology().connections())
+        .completeOnlyIf(nodes.size() == ids.size());
+  }
+
+  private DeletionPlan completeOnlyIf(boolean knowsAllNodes) {
+    return new DeletionPlan(questions, isComplete && knowsAllNodes);
   }
 
   /** A child cannot send deletions of read-only data. A parent that was never reached may hold any name. */

@@ -5,9 +5,9 @@ import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.Connections;
+import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.NeighbourSite;
-import io.miso.node.function.Topology;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.identity.NodeId;
@@ -31,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,8 +58,7 @@ public final class Fetches {
       Set<String> waitForNear,
       Set<String> stored,
       NodeClock clock,
-      Supplier<FunctionView> view,
-      Topology topology,
+      FunctionDirectory directory,
       Function<String, CompletionStage<Void>> firstRound,
       StartupPace pace,
       Function<NodeId, @Nullable FetchTarget> peers,
@@ -141,7 +139,11 @@ public final class Fetches {
 
   /** Joins the tombstones of a name, including dropped ones, from all nodes that could send them. The fetch is unanswered if any of those nodes is offline or silent. */
   public void fetchDeletions(ObjectKey object, String name, FetchEnd end) {
-    send(object, name, planOfSite(object, name, SiteNames.OWN, SyncPlan.MAX_HOPS), end);
+    send(
+        object,
+        name,
+        DeletionPlan.ofSite(object, name, SiteNames.OWN, SyncPlan.MAX_HOPS, scope.directory()),
+        end);
   }
 
   /**
@@ -152,14 +154,10 @@ public final class Fetches {
   public void relayDeletions(
       ObjectKey object, String name, DeletionQuestion asked, String from, FetchEnd end) {
     DeletionPlan plan = from.equals(SiteNames.OWN)
-        ? DeletionPlan.ofRelay(asked, scope.view().get(), scope.topology().connections())
-        : planOfSite(object, name, from, Math.min(asked.getHops(), SyncPlan.MAX_HOPS));
+        ? DeletionPlan.ofRelay(asked, scope.directory())
+        : DeletionPlan.ofSite(
+            object, name, from, Math.min(asked.getHops(), SyncPlan.MAX_HOPS), scope.directory());
     send(object, name, plan, end);
-  }
-
-  private DeletionPlan planOfSite(ObjectKey object, String name, String from, int hops) {
-    return DeletionPlan.ofSite(
-        object, name, from, hops, scope.view().get(), scope.topology().connections());
   }
 
   private void send(ObjectKey object, String name, DeletionPlan plan, FetchEnd end) {
@@ -270,7 +268,7 @@ public final class Fetches {
   /** Returns the reachable nodes of this site and its parent that may have data of a function. */
   private Stream<FetchTarget> sources(String function) {
     return Stream.concat(
-            scope.view().get().holdingPeers(function).stream(),
+            scope.directory().view().holdingPeers(function).stream(),
             upstreamNodes(function, null, "").stream())
         .map(scope.peers())
         .filter(peer -> peer != null && peer.isReachable());
@@ -278,12 +276,12 @@ public final class Fetches {
 
   /** Returns the nodes that a fetch from the parent site goes through: the parent's own, or else the peers that have an uplink. */
   private List<NodeId> upstreamNodes(String function, @Nullable ObjectKey object, String name) {
-    Connections connections = scope.topology().connections();
+    Connections connections = scope.directory().topology().connections();
     if (!connections.reachesParent()) {
       return List.of();
     }
     UplinkState uplink = connections.uplinkTo(SiteNames.PARENT);
-    NeighbourSite parent = scope.view().get().sites().get(SiteNames.PARENT);
+    NeighbourSite parent = scope.directory().view().sites().get(SiteNames.PARENT);
     Grant grant =
         uplink != null ? uplink.link().grant() : parent != null ? parent.grant() : Grant.ALL;
     if (object == null ? !grant.covers(function) : !grant.mayRead(object, name)) {
@@ -303,7 +301,7 @@ public final class Fetches {
   }
 
   private @Nullable FetchTarget parent(ObjectKey object, String name) {
-    if (scope.topology().connections().uplinkTo(SiteNames.PARENT) == null) {
+    if (scope.directory().topology().connections().uplinkTo(SiteNames.PARENT) == null) {
       return null;
     }
     List<FetchTarget> own = upstream(object.function(), object, name);
@@ -361,10 +359,10 @@ public final class Fetches {
 
   /** A holder or a parent that is unreachable counts too, because it may return with data that no other node has. */
   private boolean isConfirmedByAll(String function) {
-    FunctionView view = scope.view().get();
+    FunctionView view = scope.directory().view();
     return firstRound(function).isDone()
         && view.wantsHere(function)
-        && (!view.hasParent() || scope.topology().connections().reachesParent())
+        && (!view.hasParent() || scope.directory().topology().connections().reachesParent())
         && Stream.concat(
                 view.holdingPeers(function).stream(), upstreamNodes(function, null, "").stream())
             .map(scope.peers())
@@ -379,7 +377,7 @@ public final class Fetches {
   /** @param object null to select for any object of the function */
   private Selection select(
       String function, @Nullable ObjectKey object, String name, RestoreMode mode) {
-    FunctionView view = scope.view().get();
+    FunctionView view = scope.directory().view();
     List<NodeId> holders = view.holdingPeers(function);
     List<FetchTarget> upstream = upstream(function, object, name);
     if (holders.isEmpty() && upstream.isEmpty()) {

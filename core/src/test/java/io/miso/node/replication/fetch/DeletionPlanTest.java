@@ -29,21 +29,18 @@ final class DeletionPlanTest {
   private FunctionDirectory directory = KnownRows.runningToo(id(1), "f", id(2), id(3), id(4));
 
   private DeletionPlan plan(String from, int hops) {
-    return DeletionPlan.ofSite(
-        OBJECT, "name", from, hops, directory.view(), directory.topology().connections());
+    return DeletionPlan.ofSite(OBJECT, "name", from, hops, directory);
   }
 
   private DeletionPlan relay(DeletionQuestion.Builder asked) {
-    return DeletionPlan.ofRelay(
-        asked.build(), directory.view(), directory.topology().connections());
+    return DeletionPlan.ofRelay(asked.build(), directory);
   }
 
   private void connect(int peer, int itsPeer) {
     directory.topology().setPeer(id(peer), true);
     directory
         .topology()
-        .setRoutes(
-            id(peer), new PeerRoutes(1, Set.of(id(1), id(itsPeer)), Set.of(), Map.of(), Map.of()));
+        .setRoutes(id(peer), new PeerRoutes(1, Set.of(id(1), id(itsPeer)), Map.of(), Map.of()));
   }
 
   private void addChild(String name, Grant grant) {
@@ -114,6 +111,16 @@ final class DeletionPlanTest {
       assertThat(relay(DeletionQuestion.newBuilder().addNodes(node)))
           .isEqualTo(new DeletionPlan(Map.of(), false));
     }
+  }
+
+  @Test
+  void nodeThatHasYetToMeetItsSite_doesNotAnswerForIt() {
+    directory = KnownRows.directory(id(1), "f");
+    assertThat(plan(SiteNames.PARENT, 1).isComplete()).isTrue();
+
+    directory.topology().setExpectsPeers(true);
+
+    assertThat(plan(SiteNames.PARENT, 1).isComplete()).isFalse();
   }
 
   @Test

@@ -21,7 +21,6 @@ import io.miso.node.engine.table.Replication.FetchEnd;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.KnownRows;
-import io.miso.node.function.Topology;
 import io.miso.node.identity.NodeId;
 import io.miso.node.identity.StartupPace;
 import io.miso.node.operation.CrdtKey;
@@ -55,10 +54,9 @@ final class FetchesCoreTest {
   private static final ObjectKey OBJECT = ObjectKey.defaultOf("f");
   private static final NodeSettings.Restore SETTINGS = TestNodes.settings("").restore();
 
-  private final FunctionView view = KnownRows.runningToo(
-          TestNodes.id(1), "f", TestNodes.id(2), TestNodes.id(3))
-      .view();
-  private final Topology topology = new FunctionDirectory(TestNodes.id(1)).topology();
+  private final FunctionDirectory directory =
+      KnownRows.runningToo(TestNodes.id(1), "f", TestNodes.id(2), TestNodes.id(3));
+  private final FunctionView view = directory.view();
   private final HeldCopies copies = new HeldCopies();
   private final HeapRoom heap = new HeapRoom();
   private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
@@ -77,8 +75,7 @@ final class FetchesCoreTest {
             waitForNear,
             Set.of(),
             () -> nowMs,
-            () -> view,
-            topology,
+            directory,
             function -> firstRound,
             pace,
             targets::get,
@@ -98,7 +95,7 @@ final class FetchesCoreTest {
     private Remote(PeerIdentity identity) {
       peer = new PeerFetches(SETTINGS, identity, view.ownRow(), copies, this);
       targets.put(identity.id(), peer.target());
-      topology.setPeer(identity.id(), true);
+      directory.topology().setPeer(identity.id(), true);
       peer.attached(identity, nowMs);
     }
 
