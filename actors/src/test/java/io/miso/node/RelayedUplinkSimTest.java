@@ -48,18 +48,52 @@ final class RelayedUplinkSimTest {
     assertThat(sites.replicas(HUB)).isOne();
   }
 
-  @Test
-  void writes_reachTheParent_afterTheDirectConnectionHasBroken() {
+  private void startFullMesh() {
     sites.start("cloud", "");
     sites.start("shop", "cloud", Map.of());
     sites.start("shop", "");
     sites.start("shop", "");
     sites.run(TILL);
     sites.advance(30);
+  }
+
+  private void partition(int one, int other) {
     sites
         .cluster
         .network()
-        .partition(SimulatedCluster.addressOf(GATEWAY), SimulatedCluster.addressOf(TILL));
+        .partition(SimulatedCluster.addressOf(one), SimulatedCluster.addressOf(other));
+  }
+
+  @Test
+  void tombstones_areDropped_whileTheDirectConnectionIsBroken_andItsReturnRevivesNothing() {
+    CrdtKey earlier = Sites.counter("earlier");
+    CrdtKey kept = Sites.counter("kept");
+    startFullMesh();
+    sites.add(TILL, earlier, 1);
+    sites.advance(3);
+    partition(GATEWAY, TILL);
+    sites.add(TILL, SALES, 5);
+    sites.add(TILL, kept, 7);
+    sites.advance(60);
+    sites.delete(HUB, SALES);
+    sites.delete(TILL, earlier);
+    // Until the nodes have also forgotten the dropped tombstones.
+    sites.advance(1_000);
+    assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL).map(sites::replicas)).containsOnly(1);
+
+    sites.cluster.network().heal();
+    sites.advance(120);
+
+    assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL)).allSatisfy(node -> {
+      assertThat(sites.objects(node)).containsExactly("kept");
+      assertThat(sites.read(node, kept)).isEqualTo(7);
+    });
+  }
+
+  @Test
+  void writes_reachTheParent_afterTheDirectConnectionHasBroken() {
+    startFullMesh();
+    partition(GATEWAY, TILL);
     sites.add(TILL, SALES, 5);
     sites.advance(25);
 
@@ -92,10 +126,7 @@ final class RelayedUplinkSimTest {
     sites.advance(3);
     assertThat(sites.status(TILL).getParent().getOnline()).isTrue();
 
-    sites
-        .cluster
-        .network()
-        .partition(SimulatedCluster.addressOf(HUB), SimulatedCluster.addressOf(GATEWAY));
+    partition(HUB, GATEWAY);
     sites.delete(TILL, SALES);
     sites.advance(240);
 
