@@ -65,7 +65,7 @@ final class RelayedUplinkSimTest {
   }
 
   @Test
-  void tombstones_areDropped_whileTheDirectConnectionIsBroken_andItsReturnRevivesNothing() {
+  void tombstones_stay_untilABrokenConnectionHasDeliveredItsQueuedChanges() {
     CrdtKey earlier = Sites.counter("earlier");
     CrdtKey kept = Sites.counter("kept");
     startFullMesh();
@@ -77,15 +77,14 @@ final class RelayedUplinkSimTest {
     sites.advance(60);
     sites.delete(HUB, SALES);
     sites.delete(TILL, earlier);
-    // Until the nodes have also forgotten the dropped tombstones.
     sites.advance(1_000);
-    assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL).map(sites::replicas)).containsOnly(1);
+    assertThat(Stream.of(GATEWAY, TILL).map(sites::replicas)).containsOnly(3);
 
     sites.cluster.network().heal();
     sites.advance(120);
 
     assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL)).allSatisfy(node -> {
-      assertThat(sites.objects(node)).containsExactly("kept");
+      assertThat(sites.replicas(node)).isOne();
       assertThat(sites.read(node, kept)).isEqualTo(7);
     });
   }

@@ -28,7 +28,7 @@ public final class Connections {
 
   private final NodeId self;
   private final Map<NodeId, PeerRoutes> peers;
-  private final Set<NodeId> indirectPeers;
+  private final Set<NodeId> strangers;
   private final List<Gap> lastingGaps;
   private final List<UplinkState> uplinks;
   private final Set<String> uplinkFunctions = new HashSet<>();
@@ -44,12 +44,12 @@ public final class Connections {
   Connections(
       NodeId self,
       Map<NodeId, PeerRoutes> peers,
-      Set<NodeId> indirectPeers,
+      Set<NodeId> strangers,
       List<Gap> lastingGaps,
       List<UplinkState> uplinks) {
     this.self = self;
     this.peers = peers;
-    this.indirectPeers = indirectPeers;
+    this.strangers = strangers;
     this.lastingGaps = lastingGaps.stream().filter(this::isOpen).toList();
     this.uplinks = uplinks;
     for (UplinkState uplink : uplinks) {
@@ -67,7 +67,7 @@ public final class Connections {
   Routes.Builder encode() {
     Routes.Builder routes = Routes.newBuilder();
     peers.keySet().forEach(node -> routes.addNodes(node.toBytes()));
-    indirectPeers.forEach(node -> routes.addStrangers(node.toBytes()));
+    strangers.forEach(node -> routes.addStrangers(node.toBytes()));
     reachableUplinks.forEach((key, links) -> routes.addSites(route(key, links)));
     Map<String, SiteRoute> relayed = new TreeMap<>();
     peers.forEach((peer, theirs) -> {
@@ -194,9 +194,9 @@ public final class Connections {
     return online;
   }
 
-  /** Returns the nodes of this site that only a relay may reach: this node has not met them for a while, or has lost them while a peer has not. */
-  public Set<NodeId> indirectPeers() {
-    return indirectPeers;
+  /** Returns the nodes of this site that this node has long known of, and has never been connected to. */
+  public Set<NodeId> strangers() {
+    return strangers;
   }
 
   /** Returns the reachable peers that have no connection to another one, by the report of either. */

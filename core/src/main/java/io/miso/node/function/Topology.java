@@ -25,10 +25,10 @@ public final class Topology {
   private final Set<NodeId> repairsDue = ConcurrentHashMap.newKeySet();
   private final Map<String, Long> lastOnlineMs = new ConcurrentHashMap<>();
 
-  /** The nodes that had not been met at the last {@link #check}, or that only a peer reached. */
-  private Set<NodeId> unconnected = Set.of();
+  /** The nodes that had not been met at the last {@link #check}. */
+  private Set<NodeId> unmet = Set.of();
 
-  private Set<NodeId> indirectPeers = Set.of();
+  private Set<NodeId> strangers = Set.of();
 
   /** The gaps at the last {@link #check}, and those of them that were there at the previous one too. */
   private Set<Gap> gaps = Set.of();
@@ -61,8 +61,8 @@ public final class Topology {
           reachable.put(node, routes.getOrDefault(node, PeerRoutes.UNKNOWN));
         }
       });
-      known = new Connections(
-          self, reachable, indirectPeers, lastingGaps, List.copyOf(uplinks.values()));
+      known =
+          new Connections(self, reachable, strangers, lastingGaps, List.copyOf(uplinks.values()));
       connections = known;
       Routes latest = known.encode().setVersion(own.getVersion()).build();
       own = latest.equals(own) && own.getVersion() > 0
@@ -82,7 +82,7 @@ public final class Topology {
   public synchronized void setPeer(NodeId node, boolean isReachable) {
     Boolean before = peers.put(node, isReachable);
     if (before == null || before != isReachable) {
-      indirectPeers = without(indirectPeers, node);
+      strangers = without(strangers, node);
       connections = null;
       if (!isReachable) {
         repairLost(routes.getOrDefault(node, PeerRoutes.UNKNOWN).sites().keySet(), Set.of());
@@ -136,7 +136,7 @@ public final class Topology {
   }
 
   /**
-   * Runs at each check interval. A node that was unconnected at the previous check too is {@linkplain Connections#indirectPeers indirect}.
+   * Runs at each check interval. A node that had not been met at the previous check either is a stranger.
    *
    * @param others the other nodes of this site
    */
@@ -145,15 +145,13 @@ public final class Topology {
     if (isParentCurrent()) {
       parentCurrentAtMs = nowMs;
     }
-    Connections current = connections();
-    Set<NodeId> stillUnconnected = new TreeSet<>(others);
-    stillUnconnected.removeIf(node -> current.reaches(node)
-        || (peers.containsKey(node) && current.relayTo(node, any -> true).isEmpty()));
-    Set<NodeId> lasting = new TreeSet<>(stillUnconnected);
-    lasting.retainAll(unconnected);
-    unconnected = stillUnconnected;
-    if (!lasting.equals(indirectPeers)) {
-      indirectPeers = lasting;
+    Set<NodeId> stillUnmet = new TreeSet<>(others);
+    stillUnmet.removeAll(peers.keySet());
+    Set<NodeId> lasting = new TreeSet<>(stillUnmet);
+    lasting.retainAll(unmet);
+    unmet = stillUnmet;
+    if (!lasting.equals(strangers)) {
+      strangers = lasting;
       connections = null;
     }
     checkGaps();

@@ -79,7 +79,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
 
   @Override
   public boolean isNeeded() {
-    return !holds.isEmpty() || !directory.view().sites().isEmpty() || hasIndirectPeers();
+    return !holds.isEmpty() || !directory.view().sites().isEmpty() || hasStrangers();
   }
 
   /** See {@link PeerReplication#holdTombstones}. */
@@ -99,8 +99,8 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
     return !holds.isEmpty() && holds.stream().anyMatch(keys -> keys.test(key));
   }
 
-  private boolean hasIndirectPeers() {
-    return !directory.topology().connections().indirectPeers().isEmpty();
+  private boolean hasStrangers() {
+    return !directory.topology().connections().strangers().isEmpty();
   }
 
   @Override
@@ -109,7 +109,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
     if (started == null
         || isHeld(key)
         || directory.hasYetToMeetSite()
-        || (!isWithPeers && !hasIndirectPeers())) {
+        || (!isWithPeers && !hasStrangers())) {
       return false;
     }
     List<String> keys = new ArrayList<>(isWithPeers ? List.of() : List.of(SiteNames.OWN));
