@@ -6,6 +6,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.simulation.SimulatedCluster;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -87,6 +88,25 @@ final class RelayedUplinkSimTest {
       assertThat(sites.replicas(node)).isOne();
       assertThat(sites.read(node, kept)).isEqualTo(7);
     });
+  }
+
+  @Test
+  void tombstones_areDropped_afterBothEndsOfABrokenConnectionHaveRestarted() {
+    startFullMesh();
+    sites.add(TILL, SALES, 5);
+    sites.advance(3);
+    partition(GATEWAY, TILL);
+    sites.delete(TILL, SALES);
+    sites.advance(60);
+
+    for (int node : List.of(GATEWAY, TILL)) {
+      sites.cluster.crash(node);
+      sites.cluster.restart(node);
+    }
+    sites.run(TILL);
+    sites.advance(240);
+
+    assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL).map(sites::replicas)).containsOnly(0);
   }
 
   @Test

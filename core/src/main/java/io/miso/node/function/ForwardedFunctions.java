@@ -1,11 +1,13 @@
 package io.miso.node.function;
 
+import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.function.Connections.Gap;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteNames;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the functions that this node keeps in order to pass their changes on (docs/adr/0047-sites.md). */
 final class ForwardedFunctions {
@@ -49,6 +51,11 @@ final class ForwardedFunctions {
     return view.interestedPeers(function).stream()
             .noneMatch(
                 node -> view.runs(node, function) && connections.reachesBoth(node, one, other))
-        && connections.isRelay(one, other, any -> true);
+        && mayKeep(view.row(view.self()), function)
+        && connections.isRelay(one, other, node -> mayKeep(view.row(node), function));
+  }
+
+  private static boolean mayKeep(@Nullable FunctionRow row, String function) {
+    return row == null || !row.getWitnessedList().contains(function);
   }
 }
