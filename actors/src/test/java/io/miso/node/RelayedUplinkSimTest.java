@@ -2,9 +2,13 @@ package io.miso.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.CrdtType;
+import io.miso.crdt.ORSet;
+import io.miso.crdt.Value;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
+import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
@@ -107,6 +111,37 @@ final class RelayedUplinkSimTest {
     sites.advance(240);
 
     assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL).map(sites::replicas)).containsOnly(0);
+  }
+
+  @Test
+  void queuedAddition_doesNotReviveAnElement_whoseTombstoneARestartedPeerHasDropped() {
+    CrdtKey tags = new CrdtKey(SALES.object(), "tags", CrdtType.OR_SET);
+    startFullMesh();
+    partition(GATEWAY, TILL);
+    sites.cluster.crash(GATEWAY);
+    sites.cluster.restart(GATEWAY);
+    sites.run(GATEWAY);
+    sites.advance(60);
+    ClusterCalls.done(
+        sites.cluster, sites.cluster.node(TILL), tags, new Update.SetAdd(Value.of("old")));
+    sites.advance(5);
+    sites.delete(GATEWAY, tags);
+    sites.advance(240);
+    assertThat(sites.replicas(GATEWAY)).isZero();
+    ClusterCalls.done(
+        sites.cluster, sites.cluster.node(TILL), tags, new Update.SetAdd(Value.of("new")));
+    sites.advance(5);
+
+    sites.cluster.network().heal();
+
+    for (int second = 0; second < 30; second++) {
+      sites.advance(1);
+      for (int node : List.of(HUB, GATEWAY)) {
+        assertThat(((ORSet) ClusterCalls.read(sites.cluster, sites.cluster.node(node), tags))
+                .elements())
+            .containsExactly(Value.of("new"));
+      }
+    }
   }
 
   @Test
