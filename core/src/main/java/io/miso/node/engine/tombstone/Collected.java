@@ -58,7 +58,7 @@ public final class Collected {
     return lastingBeyond(key, clock.steadyMillis()).map(Published::transientState);
   }
 
-  /** @param isRestorable see {@link Collected#isRestorable} */
+  /** A dropped tombstone, and whether it {@linkplain Collected#isRestorable may be replicated again}. */
   public record Remembered(Published tombstone, boolean isRestorable) {}
 
   /** Like {@link #recent}, in the form that a peer is sent. */
