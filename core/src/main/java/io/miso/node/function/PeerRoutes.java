@@ -16,16 +16,24 @@ import java.util.stream.Collectors;
 public record PeerRoutes(
     long version,
     Set<NodeId> nodes,
+    Set<NodeId> strangers,
     Map<String, SiteRoute> sites,
     Map<String, SiteRoute> relayedSites) {
   /** The routes of a peer that has reported none. It is assumed to reach every node, and no site. */
-  public static final PeerRoutes UNKNOWN = new PeerRoutes(0, Set.of(), Map.of(), Map.of());
+  public static final PeerRoutes UNKNOWN = new PeerRoutes(0, Set.of(), Set.of(), Map.of());
+
+  /** Creates the routes of a peer that relays to no site. */
+  public PeerRoutes(
+      long version, Set<NodeId> nodes, Set<NodeId> strangers, Map<String, SiteRoute> sites) {
+    this(version, nodes, strangers, sites, Map.of());
+  }
 
   /** Decodes a frame. It ignores invalid ids, and entries beyond the size of a membership table. */
   public static PeerRoutes of(Routes frame) {
     return new PeerRoutes(
         frame.getVersion(),
         ids(frame.getNodesList()),
+        ids(frame.getStrangersList()),
         byKey(frame.getSitesList()),
         byKey(frame.getRelayedSitesList()));
   }

@@ -24,7 +24,7 @@ final class ForwardedFunctionsTest {
             new PeerRoutes(
                 1,
                 IntStream.of(itsPeers).mapToObj(TestNodes::id).collect(Collectors.toSet()),
-                Map.of(),
+                Set.of(),
                 Map.of()));
   }
 

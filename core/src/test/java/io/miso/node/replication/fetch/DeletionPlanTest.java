@@ -40,7 +40,7 @@ final class DeletionPlanTest {
     directory.topology().setPeer(id(peer), true);
     directory
         .topology()
-        .setRoutes(id(peer), new PeerRoutes(1, Set.of(id(1), id(itsPeer)), Map.of(), Map.of()));
+        .setRoutes(id(peer), new PeerRoutes(1, Set.of(id(1), id(itsPeer)), Set.of(), Map.of()));
   }
 
   private void addChild(String name, Grant grant) {
