@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.Value;
+import io.miso.grpc.node.v1.PeerPosition;
+import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.SyncResult;
 import io.miso.node.operation.SyncScope;
@@ -12,6 +14,8 @@ import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,10 +58,14 @@ final class RelayedUplinkSimTest {
   }
 
   private void startFullMesh() {
+    startFullMesh(Map.of());
+  }
+
+  private void startFullMesh(Map<String, ?> tillSettings) {
     sites.start("cloud", "");
     sites.start("shop", "cloud", Map.of());
     sites.start("shop", "");
-    sites.start("shop", "");
+    sites.start("shop", "", tillSettings);
     sites.run(TILL);
     sites.advance(30);
   }
@@ -70,7 +78,7 @@ final class RelayedUplinkSimTest {
   }
 
   @Test
-  void tombstones_stay_untilABrokenConnectionHasDeliveredItsQueuedChanges() {
+  void tombstones_areDropped_whileAConnectionIsBroken_andItsReturnRevivesNothing() {
     CrdtKey earlier = Sites.counter("earlier");
     CrdtKey kept = Sites.counter("kept");
     startFullMesh();
@@ -83,7 +91,9 @@ final class RelayedUplinkSimTest {
     sites.delete(HUB, SALES);
     sites.delete(TILL, earlier);
     sites.advance(1_000);
-    assertThat(Stream.of(GATEWAY, TILL).map(sites::replicas)).containsOnly(3);
+    assertThat(Stream.of(HUB, GATEWAY, RELAY, TILL).map(sites::replicas)).containsOnly(1);
+    assertThat(holdsTombstones(GATEWAY)).isFalse();
+    assertThat(holdsTombstones(TILL)).isFalse();
 
     sites.cluster.network().heal();
     sites.advance(120);
@@ -114,13 +124,100 @@ final class RelayedUplinkSimTest {
   }
 
   @Test
-  void queuedAddition_doesNotReviveAnElement_whoseTombstoneARestartedPeerHasDropped() {
-    CrdtKey tags = new CrdtKey(SALES.object(), "tags", CrdtType.OR_SET);
+  void tombstones_stay_afterTheRelayHasLostThePeerToo() {
     startFullMesh();
+    sites.add(TILL, SALES, 5);
+    sites.advance(3);
     partition(GATEWAY, TILL);
-    sites.cluster.crash(GATEWAY);
-    sites.cluster.restart(GATEWAY);
-    sites.run(GATEWAY);
+    sites.advance(60);
+    partition(RELAY, TILL);
+    sites.advance(30);
+
+    sites.delete(GATEWAY, SALES);
+    sites.advance(240);
+
+    assertThat(sites.replicas(GATEWAY)).isOne();
+    assertThat(holdsTombstones(GATEWAY)).isTrue();
+  }
+
+  @Test
+  void tombstones_stay_ifThePeerWouldStillSendItsQueue() {
+    rewriteFrames(TILL, PeerFrame::hasRoutes, frame -> frame.getRoutesBuilder().clearStrangers());
+
+    deleteAcrossABrokenConnection();
+
+    assertThat(sites.replicas(RELAY)).isZero();
+    assertThat(sites.replicas(GATEWAY)).isOne();
+    assertThat(holdsTombstones(GATEWAY)).isTrue();
+  }
+
+  @Test
+  void relayOfRelease05_confirmsNoTombstones() {
+    rewriteFrames(
+        RELAY, PeerFrame::hasHello, frame -> frame.getHelloBuilder().clearKnowsDocuments());
+
+    deleteAcrossABrokenConnection();
+
+    assertThat(sites.replicas(GATEWAY)).isOne();
+    assertThat(holdsTombstones(GATEWAY)).isTrue();
+  }
+
+  private void rewriteFrames(
+      int node, Predicate<PeerFrame> matches, Consumer<PeerFrame.Builder> change) {
+    sites.cluster.network().tap((from, to, frame) -> {
+      PeerFrame.Builder rewritten = frame.toBuilder();
+      if (from.equals(SimulatedCluster.addressOf(node)) && matches.test(frame)) {
+        change.accept(rewritten);
+      }
+      return rewritten.build();
+    });
+  }
+
+  private void deleteAcrossABrokenConnection() {
+    startFullMesh();
+    sites.add(TILL, SALES, 5);
+    sites.advance(3);
+    partition(GATEWAY, TILL);
+    sites.delete(GATEWAY, SALES);
+    sites.advance(240);
+  }
+
+  @Test
+  void nodeThatNoLongerRunsTheFunction_getsItsTombstonesThroughTheRelay() {
+    int runner = sites.start("shop", "");
+    sites.start("shop", "");
+    int holder = sites.start("shop", "");
+    sites.run(runner, holder);
+    sites.advance(10);
+    sites.add(holder, SALES, 5);
+    sites.cluster.await(sites.at(holder).unregister(Sites.FUNCTION, "pod"));
+    sites.advance(60);
+    assertThat(sites.replicas(holder)).isOne();
+    partition(runner, holder);
+
+    sites.delete(runner, SALES);
+    sites.advance(240);
+
+    assertThat(Stream.of(runner, holder).map(sites::replicas)).containsOnly(0);
+  }
+
+  private boolean holdsTombstones(int node) {
+    return sites.cluster.await(sites.at(node).status()).getPeersList().stream()
+        .flatMap(peer -> peer.getPositionsList().stream())
+        .anyMatch(PeerPosition::getHoldsTombstones);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void queuedAddition_doesNotReviveAnElement_whoseTombstoneThePeerHasDropped(boolean restarts) {
+    CrdtKey tags = new CrdtKey(SALES.object(), "tags", CrdtType.OR_SET);
+    startFullMesh(Map.of("miso.replication.tombstone-retention", "1 h"));
+    partition(GATEWAY, TILL);
+    if (restarts) {
+      sites.cluster.crash(GATEWAY);
+      sites.cluster.restart(GATEWAY);
+      sites.run(GATEWAY);
+    }
     sites.advance(60);
     ClusterCalls.done(
         sites.cluster, sites.cluster.node(TILL), tags, new Update.SetAdd(Value.of("old")));
@@ -128,13 +225,14 @@ final class RelayedUplinkSimTest {
     sites.delete(GATEWAY, tags);
     sites.advance(240);
     assertThat(sites.replicas(GATEWAY)).isZero();
+    assertThat(sites.replicas(TILL)).as("the replica of the queued delta").isOne();
     ClusterCalls.done(
         sites.cluster, sites.cluster.node(TILL), tags, new Update.SetAdd(Value.of("new")));
     sites.advance(5);
 
     sites.cluster.network().heal();
 
-    for (int second = 0; second < 30; second++) {
+    for (int second = 0; second < 60; second++) {
       sites.advance(1);
       for (int node : List.of(HUB, GATEWAY)) {
         assertThat(((ORSet) ClusterCalls.read(sites.cluster, sites.cluster.node(node), tags))

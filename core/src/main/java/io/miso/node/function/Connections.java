@@ -194,7 +194,10 @@ public final class Connections {
     return online;
   }
 
-  /** Returns the nodes of this site that this node has long known of, and has never been connected to. */
+  /**
+   * Returns the nodes of this site that have long had no connection to this node, and will get no queued changes from it. Either the two have never met, or a
+   * relay has taken over from their connection.
+   */
   public Set<NodeId> strangers() {
     return strangers;
   }
@@ -212,6 +215,11 @@ public final class Connections {
   /** Returns true if a reachable peer has itself reported that it does not reach a node. */
   public boolean reportsMissing(NodeId peer, NodeId node) {
     return routesOf(peer).misses(node);
+  }
+
+  /** Returns true if a reachable peer has reported a node as one of its {@link #strangers}. */
+  public boolean reportsStranger(NodeId peer, NodeId node) {
+    return routesOf(peer).strangers().contains(node);
   }
 
   /** Returns true if this node is the one that forwards between two peers, because no candidate with a lower id reaches both. */

@@ -5,6 +5,7 @@ import io.miso.node.function.Connections.Gap;
 import io.miso.node.identity.NodeId;
 import io.miso.node.settings.NodeSettings;
 import io.miso.node.site.SiteNames;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -36,12 +37,15 @@ final class ForwardedFunctions {
     return kept;
   }
 
-  /** One of the nodes may only keep a function, as a gateway does. If both could, relays would keep it for each other forever. */
+  /**
+   * One of the nodes may only keep a function, as a gateway does, or only hold replicas that await tombstones and a handover. If both could, relays would keep it for each other
+   * forever.
+   */
   private static Set<String> sharedAcross(Gap gap, FunctionView view) {
     Set<String> shared = new TreeSet<>(view.runBy(gap.one()));
     shared.addAll(view.runBy(gap.other()));
-    shared.retainAll(view.wantedBy(gap.one()));
-    shared.retainAll(view.wantedBy(gap.other()));
+    shared.removeIf(
+        function -> !view.holdingPeers(function).containsAll(List.of(gap.one(), gap.other())));
     return shared;
   }
 

@@ -15,6 +15,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects the current connections of this node and of its peers, and publishes them as {@link Connections}. Thread-safe. */
 public final class Topology {
+  /** The findings of the last check that the previous check had too. */
+  private static final class Lasting<T> {
+    private Set<T> latest = Set.of();
+    private List<T> items = List.of();
+
+    /** Returns true if the items have changed. */
+    private boolean update(List<T> found) {
+      List<T> before = items;
+      items = found.stream().filter(latest::contains).toList();
+      latest = Set.copyOf(found);
+      return !items.equals(before);
+    }
+  }
+
   private final NodeId self;
 
   /** The peers that this node has met, and whether each is reachable. */
@@ -25,15 +39,12 @@ public final class Topology {
   private final Set<NodeId> repairsDue = ConcurrentHashMap.newKeySet();
   private final Map<String, Long> lastOnlineMs = new ConcurrentHashMap<>();
 
-  /** The nodes that had not been met at the last {@link #check}. */
-  private Set<NodeId> unmet = Set.of();
+  private final Lasting<NodeId> unmet = new Lasting<>();
+  private final Lasting<Gap> gaps = new Lasting<>();
 
-  private Set<NodeId> strangers = Set.of();
+  /** See {@link #setRelayed}. */
+  private final Set<NodeId> relayed = new TreeSet<>();
 
-  /** The gaps at the last {@link #check}, and those of them that were there at the previous one too. */
-  private Set<Gap> gaps = Set.of();
-
-  private List<Gap> lastingGaps = List.of();
   private Routes own = Routes.getDefaultInstance();
 
   /** Null after a change. */
@@ -61,8 +72,11 @@ public final class Topology {
           reachable.put(node, routes.getOrDefault(node, PeerRoutes.UNKNOWN));
         }
       });
+      Set<NodeId> strangers = new TreeSet<>(unmet.items);
+      strangers.removeAll(peers.keySet());
+      strangers.addAll(relayed);
       known =
-          new Connections(self, reachable, strangers, lastingGaps, List.copyOf(uplinks.values()));
+          new Connections(self, reachable, strangers, gaps.items, List.copyOf(uplinks.values()));
       connections = known;
       Routes latest = known.encode().setVersion(own.getVersion()).build();
       own = latest.equals(own) && own.getVersion() > 0
@@ -82,11 +96,21 @@ public final class Topology {
   public synchronized void setPeer(NodeId node, boolean isReachable) {
     Boolean before = peers.put(node, isReachable);
     if (before == null || before != isReachable) {
-      strangers = without(strangers, node);
+      relayed.remove(node);
       connections = null;
       if (!isReachable) {
         repairLost(routes.getOrDefault(node, PeerRoutes.UNKNOWN).sites().keySet(), Set.of());
       }
+    }
+  }
+
+  /** Makes an unreachable peer a {@linkplain Connections#strangers stranger} until it is reachable. The caller must then discard the changes that it has queued for the peer. */
+  public synchronized void setRelayed(NodeId node) {
+    // Another actor may have removed the peer.
+    if (peers.containsKey(node)) {
+      assert !peers.get(node) : "a reachable peer is relayed";
+      relayed.add(node);
+      connections = null;
     }
   }
 
@@ -126,6 +150,7 @@ public final class Topology {
   /** Forgets a peer or an uplink. */
   public synchronized void remove(NodeId node) {
     peers.remove(node);
+    relayed.remove(node);
     uplinks.remove(node);
     PeerRoutes last = routes.remove(node);
     if (last != null) {
@@ -145,24 +170,11 @@ public final class Topology {
     if (isParentCurrent()) {
       parentCurrentAtMs = nowMs;
     }
-    Set<NodeId> stillUnmet = new TreeSet<>(others);
-    stillUnmet.removeAll(peers.keySet());
-    Set<NodeId> lasting = new TreeSet<>(stillUnmet);
-    lasting.retainAll(unmet);
-    unmet = stillUnmet;
-    if (!lasting.equals(strangers)) {
-      strangers = lasting;
+    if (unmet.update(
+        others.stream().filter(node -> !peers.containsKey(node)).sorted().toList())) {
       connections = null;
     }
-    checkGaps();
-  }
-
-  private void checkGaps() {
-    List<Gap> current = connections().gaps();
-    List<Gap> lasting = current.stream().filter(gaps::contains).toList();
-    gaps = Set.copyOf(current);
-    if (!lasting.equals(lastingGaps)) {
-      lastingGaps = lasting;
+    if (gaps.update(connections().gaps())) {
       connections = null;
     }
   }
@@ -201,11 +213,5 @@ public final class Topology {
 
   boolean expectsPeers() {
     return expectsPeers;
-  }
-
-  private static Set<NodeId> without(Set<NodeId> nodes, NodeId node) {
-    Set<NodeId> rest = new TreeSet<>(nodes);
-    rest.remove(node);
-    return rest;
   }
 }

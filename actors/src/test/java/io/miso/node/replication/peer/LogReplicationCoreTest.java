@@ -7,6 +7,7 @@ import static io.miso.node.replication.peer.TestPeer.nameRange;
 import static io.miso.node.replication.peer.TestPeer.names;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
 import io.miso.crdt.ORSet;
 import io.miso.crdt.ReplicaId;
@@ -23,6 +24,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Covered;
+import io.miso.node.replication.exchange.CrdtUpdate;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.SummaryExchange;
 import io.miso.node.replication.log.LogEntry;
@@ -37,6 +39,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Log entries and long scans, as one peer receives them. */
@@ -175,6 +178,29 @@ final class LogReplicationCoreTest {
     assertThat(received).containsExactlyInAnyOrderElementsOf(nameRange(0, 2_000));
     assertThat(status().getBulkTransfersList()).isEmpty();
     assertThat(node.granted()).isEqualTo(2_000);
+  }
+
+  @Test
+  void replacedQueue_sendsNeitherOldDeltasNorOldRanges_andLosesNothing() {
+    node.fill(0, 2_000);
+    node.connect();
+    node.acknowledge(1);
+    peer.detached(node.nowMs);
+    node.write(2_000, 2_001);
+    // Changes that a relay has delivered are not in this node's log.
+    Crdt<?> current = TestPeer.counted(1_000_000);
+    IntStream.rangeClosed(0, 2_000).forEach(i -> node.replicas.put(key(i), current));
+
+    peer.replaceQueueByScans();
+    node.connect();
+
+    List<CrdtUpdate> received = node.acknowledgeAll();
+    assertThat(names(received)).containsExactlyInAnyOrderElementsOf(nameRange(0, 2_001));
+    assertThat(received)
+        .extracting(CrdtUpdate::state)
+        .containsOnly(received.get(2_000).state());
+    assertThat(status().getUnacknowledged()).isZero();
+    assertThat(status().getPositionsList()).isEmpty();
   }
 
   @Test

@@ -360,6 +360,13 @@ public final class LogQueue {
     backlog.endWaits();
   }
 
+  /** Leaves all unsent changes to scans, and drops the ranges of earlier scans, which the caller must have cancelled. */
+  public void dropAll() {
+    unsentChanges().map(Queued::function).distinct().toList().forEach(this::dropUnsent);
+    List.copyOf(unsent).forEach(this::drop);
+    backlog.endWaits();
+  }
+
   /** Leaves a function's unsent changes to a scan. Those that a caller waits for, and split deltas, become due states instead. */
   private void dropUnsent(String function) {
     for (Queued.Entry each :

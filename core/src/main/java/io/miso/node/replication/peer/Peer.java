@@ -495,6 +495,12 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
     }
   }
 
+  /** See {@link Feeds#replaceQueueByScans}. */
+  void replaceQueueByScans() {
+    assert !hasStream() : "changes are in flight";
+    feeds.replaceQueueByScans();
+  }
+
   /** Closes the stream, if there is one. */
   public void close() {
     stream.close();

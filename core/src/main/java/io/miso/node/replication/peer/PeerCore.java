@@ -1,6 +1,7 @@
 package io.miso.node.replication.peer;
 
 import io.miso.crdt.Crdt;
+import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
@@ -236,7 +237,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   record GetStatus(CompletableFuture<PeerStatus> reply) implements Command {
     @Override
     public void on(PeerCore core) {
-      reply.complete(core.peer.status(core.now()));
+      reply.complete(core.status());
     }
   }
 
@@ -344,6 +345,9 @@ public final class PeerCore implements Core<PeerCore.Command> {
       table.streams.opened();
     }
     if (uplink == null) {
+      if (routes.takeOutdatedQueue()) {
+        peer.replaceQueueByScans();
+      }
       peer.attached(identity, link, now());
       routes.attached();
     } else {
@@ -380,6 +384,20 @@ public final class PeerCore implements Core<PeerCore.Command> {
             now(),
             function -> scope.directory().view().wantsHere(function)
                 || scope.objects().table().has(function));
+  }
+
+  /** A peer holds no tombstones that it has confirmed through a relay. */
+  private PeerStatus status() {
+    PeerStatus.Builder status = peer.status(now()).toBuilder();
+    for (PeerPosition.Builder position : status.getPositionsBuilderList()) {
+      String function = position.getFunction();
+      if (uplink == null
+          && copies.lastNumbers(function).ofTombstones()
+              <= table.confirmedInSite.applyAsLong(function)) {
+        position.clearHoldsTombstones();
+      }
+    }
+    return status.build();
   }
 
   /** A peer without an uplink confirms only its own data. */

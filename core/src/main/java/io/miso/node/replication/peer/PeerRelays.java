@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -231,14 +232,18 @@ final class PeerRelays {
   /**
    * Returns the requested nodes that have themselves reported that they do not reach the peer. Any other has probably failed, and this node is only later
    * to notice. The peer may also name itself.
+   *
+   * <p>A node confirms tombstones only if the peer is a stranger to it. Otherwise its queue could later bring the deleted data back.
    */
   private List<NodeId> nodes(RelayRequest request) throws MalformedStateException {
     Connections connections = scope.directory().topology().connections();
+    NodeId asker = peer.identity().id();
+    BiPredicate<NodeId, NodeId> isRelayed =
+        request.getCoveredCount() == 0 ? connections::reportsStranger : connections::reportsMissing;
     try {
       return request.getNodesList().stream()
           .map(NodeId::of)
-          .filter(node -> node.equals(peer.identity().id())
-              || connections.reportsMissing(node, peer.identity().id()))
+          .filter(node -> node.equals(asker) || isRelayed.test(node, asker))
           .toList();
     } catch (IllegalArgumentException invalid) {
       throw new MalformedStateException(invalid);

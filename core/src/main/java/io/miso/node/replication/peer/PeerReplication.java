@@ -89,6 +89,7 @@ public final class PeerReplication implements Replication {
     this.directory = directory;
     this.table = table;
 
+    table.confirmedInSite = tombstones::confirmedInSite;
     table.broadcasts().routeBy(directory);
     table.broadcasts().setPrimaries(table.primaries()::hasAvailablePrimary);
   }
@@ -453,6 +454,9 @@ public final class PeerReplication implements Replication {
 
     /** The actor that runs relayed waits; null until it has started. */
     volatile @Nullable Mailbox<Consumer<PeersCore>> owner;
+
+    /** See {@link RelayedTombstones#confirmedInSite}. */
+    volatile ToLongFunction<String> confirmedInSite = function -> Long.MIN_VALUE;
 
     /** Creates the table of a node without storage. */
     public PeerTable() {

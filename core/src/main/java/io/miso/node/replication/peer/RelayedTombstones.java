@@ -95,6 +95,13 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
     return () -> holds.remove(keys);
   }
 
+  /** Returns up to which number all holders in this site have confirmed a function's tombstones, when this node last asked through relays. */
+  synchronized long confirmedInSite(String name) {
+    OfFunction function = functions.get(name);
+    Site site = function == null ? null : function.sites.get(SiteNames.OWN);
+    return site == null ? Long.MIN_VALUE : site.confirmed;
+  }
+
   private boolean isHeld(CrdtKey key) {
     return !holds.isEmpty() && holds.stream().anyMatch(keys -> keys.test(key));
   }

@@ -11,11 +11,20 @@ final class RouteExchange {
   /** The heartbeat that confirms the routes may still be in flight. */
   private static final int HEARTBEATS_UNTIL_RESENT = 2;
 
+  /** A broken connection usually returns sooner, and its queue is cheaper to send than a scan. */
+  private static final long RELAYED_AFTER_MS = 10_000;
+
   private final Topology topology;
   private final Peer peer;
   private final Runnable becameGateway;
   private long sentVersion;
   private int unconfirmedHeartbeats;
+
+  /** The last time at which the peer was connected, or had no relay. */
+  private long unrelayedAtMs;
+
+  /** True if the peer has been reported as a stranger since its last stream. */
+  private boolean isStranger;
 
   /** The peer's last routes on this stream. */
   private PeerRoutes known = PeerRoutes.UNKNOWN;
@@ -27,6 +36,13 @@ final class RouteExchange {
     this.becameGateway = becameGateway;
   }
 
+  /** Returns true, once, if the peer's queue is outdated: the peer may have dropped tombstones that a relay has confirmed for this node. */
+  boolean takeOutdatedQueue() {
+    boolean isOutdated = isStranger;
+    isStranger = false;
+    return isOutdated;
+  }
+
   void attached() {
     sentVersion = 0;
     known = PeerRoutes.UNKNOWN;
@@ -36,12 +52,22 @@ final class RouteExchange {
   /** Publishes whether the peer is reachable, and sends it this node's routes if they have changed. */
   void update(long nowMs) {
     topology.setPeer(peer.identity().id(), peer.reachable(nowMs));
+    if (peer.hasStream() || peer.reachable(nowMs) || !hasRelay()) {
+      unrelayedAtMs = nowMs;
+    } else if (!isStranger && nowMs - unrelayedAtMs >= RELAYED_AFTER_MS) {
+      isStranger = true;
+      topology.setRelayed(peer.identity().id());
+    }
     Routes own = topology.ownRoutes();
     if (own.getVersion() != sentVersion) {
       sentVersion = own.getVersion();
       unconfirmedHeartbeats = 0;
       peer.send(PeerFrame.newBuilder().setRoutes(own).build());
     }
+  }
+
+  private boolean hasRelay() {
+    return topology.connections().relayTo(peer.identity().id(), any -> true).isPresent();
   }
 
   void heard(Heartbeat heartbeat) {

@@ -88,6 +88,12 @@ final class SyncSteps implements SyncCore.Steps {
     return identity == null ? new NodeInfo(node.hex(), node.hex(), "") : identity.info();
   }
 
+  @Override
+  public boolean mayRelayTombstones(NodeId node) {
+    PeerIdentity identity = table.identity(node);
+    return identity != null && identity.knowsDocuments();
+  }
+
   /** Delivers the covered data to a peer. */
   @Override
   public void deliver(NodeId node, Consumer<SyncAnswer> then) {

@@ -286,6 +286,15 @@ public final class Feeds {
     objects.fail();
   }
 
+  /** Discards the queued log entries and the ranges of unfinished scans, so that the peer gets only current states. */
+  public void replaceQueueByScans() {
+    for (Feed feed : feeds.values()) {
+      feed.interrupt(Progress::fellBehind);
+      feed.cancelTombstoneScan();
+    }
+    outbox.log().dropAll();
+  }
+
   /** Keeps the waits for the next stream. */
   public void streamReplaced() {
     outbox.streamReplaced();

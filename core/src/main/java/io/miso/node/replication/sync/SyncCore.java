@@ -38,6 +38,9 @@ public final class SyncCore implements Core<Runnable> {
   public interface Steps {
     NodeInfo describe(NodeId node);
 
+    /** Returns false for a relay of release 0.5, which would confirm tombstones for a node that still has older changes queued. */
+    boolean mayRelayTombstones(NodeId node);
+
     /** Runs an action, on any thread, once the peers' actors have the states that this node is joining. */
     public void afterJoins(Runnable action);
 
@@ -198,7 +201,14 @@ public final class SyncCore implements Core<Runnable> {
       return Optional.empty();
     }
     List<NodeId> interested = scope.directory().view().interestedPeers(plan.function());
-    return scope.directory().topology().connections().relayTo(node, interested::contains);
+    return scope
+        .directory()
+        .topology()
+        .connections()
+        .relayTo(
+            node,
+            relay -> interested.contains(relay)
+                && (!plan.isOfTombstones() || steps.mayRelayTombstones(relay)));
   }
 
   private static SyncAnswer answerIn(SyncResult result, SyncAnswer otherwise) {
