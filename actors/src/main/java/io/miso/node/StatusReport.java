@@ -1,5 +1,6 @@
 package io.miso.node;
 
+import com.google.protobuf.ByteString;
 import io.miso.grpc.node.v1.FunctionStatus;
 import io.miso.grpc.node.v1.HeapStatus;
 import io.miso.grpc.node.v1.LimitStatus;
@@ -105,7 +106,8 @@ public final class StatusReport {
           node.crdts().lastNumbers(function).ofTombstones() != ChangeNumbers.NONE;
       List<NodeId> interested = view.interestedPeers(function);
       for (NodeId holder : hasTombstones ? view.holdingPeers(function) : interested) {
-        if (!listed.contains(holder.hex()) && !confirmsThroughAPeer(node, holder)) {
+        if (!listed.contains(holder.hex())
+            && !node.replication().confirmsThroughRelay(holder, function)) {
           PeerStatus.Builder peer = absent.computeIfAbsent(
               holder,
               id -> PeerStatus.newBuilder()
@@ -124,16 +126,24 @@ public final class StatusReport {
         }
       }
     }
-    return Stream.concat(statuses.stream(), absent.values().stream().map(PeerStatus.Builder::build))
+    return Stream.concat(
+            statuses.stream().map(peer -> withRelayedConfirmations(node, peer)),
+            absent.values().stream().map(PeerStatus.Builder::build))
         .toList();
   }
 
-  private static boolean confirmsThroughAPeer(NodeAssembly node, NodeId holder) {
-    return node.directory()
-        .topology()
-        .connections()
-        .relayTo(holder, peer -> true)
-        .isPresent();
+  /** A peer's own position does not show the tombstones that it confirms through a relay. */
+  private static PeerStatus withRelayedConfirmations(NodeAssembly node, PeerStatus peer) {
+    NodeId id = NodeId.of(ByteString.fromHex(peer.getNode().getNodeId()));
+    PeerStatus.Builder corrected = peer.toBuilder().clearPositions();
+    for (PeerPosition position : peer.getPositionsList()) {
+      if (!node.replication().confirmsThroughRelay(id, position.getFunction())) {
+        corrected.addPositions(position);
+      } else if (position.getCommitsBehind() > 0) {
+        corrected.addPositions(position.toBuilder().clearHoldsTombstones());
+      }
+    }
+    return corrected.build();
   }
 
   /** The disk has the names and addresses of only some peers. The id stands in for a missing name. */

@@ -70,6 +70,11 @@ final class RelayedUplinkSimTest {
     sites.advance(30);
   }
 
+  private void restart(int node) {
+    sites.cluster.crash(node);
+    sites.cluster.restart(node);
+  }
+
   private void partition(int one, int other) {
     sites
         .cluster
@@ -113,10 +118,8 @@ final class RelayedUplinkSimTest {
     sites.delete(TILL, SALES);
     sites.advance(60);
 
-    for (int node : List.of(GATEWAY, TILL)) {
-      sites.cluster.crash(node);
-      sites.cluster.restart(node);
-    }
+    restart(GATEWAY);
+    restart(TILL);
     sites.run(TILL);
     sites.advance(240);
 
@@ -151,12 +154,17 @@ final class RelayedUplinkSimTest {
     assertThat(holdsTombstones(GATEWAY)).isTrue();
   }
 
-  @Test
-  void relayOfRelease05_confirmsNoTombstones() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void relayOfRelease05_confirmsNoTombstones(boolean restarts) {
     rewriteFrames(
         RELAY, PeerFrame::hasHello, frame -> frame.getHelloBuilder().clearKnowsDocuments());
 
     deleteAcrossABrokenConnection();
+    if (restarts) {
+      restart(GATEWAY);
+      sites.advance(120);
+    }
 
     assertThat(sites.replicas(GATEWAY)).isOne();
     assertThat(holdsTombstones(GATEWAY)).isTrue();
@@ -201,6 +209,22 @@ final class RelayedUplinkSimTest {
     assertThat(Stream.of(runner, holder).map(sites::replicas)).containsOnly(0);
   }
 
+  @Test
+  void nodeThatNoLongerRunsTheFunction_getsTheTombstonesOfTheParent() {
+    startFullMesh();
+    sites.run(HUB);
+    sites.add(TILL, SALES, 5);
+    sites.cluster.await(sites.at(TILL).unregister(Sites.FUNCTION, "pod"));
+    sites.advance(60);
+    assertThat(sites.replicas(TILL)).isOne();
+    partition(GATEWAY, TILL);
+
+    sites.delete(HUB, SALES);
+    sites.advance(240);
+
+    assertThat(Stream.of(HUB, GATEWAY, TILL).map(sites::replicas)).containsOnly(0);
+  }
+
   private boolean holdsTombstones(int node) {
     return sites.cluster.await(sites.at(node).status()).getPeersList().stream()
         .flatMap(peer -> peer.getPositionsList().stream())
@@ -214,8 +238,7 @@ final class RelayedUplinkSimTest {
     startFullMesh(Map.of("miso.replication.tombstone-retention", "1 h"));
     partition(GATEWAY, TILL);
     if (restarts) {
-      sites.cluster.crash(GATEWAY);
-      sites.cluster.restart(GATEWAY);
+      restart(GATEWAY);
       sites.run(GATEWAY);
     }
     sites.advance(60);

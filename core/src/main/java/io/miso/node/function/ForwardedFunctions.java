@@ -38,15 +38,21 @@ final class ForwardedFunctions {
   }
 
   /**
-   * One of the nodes may only keep a function, as a gateway does, or only hold replicas that await tombstones and a handover. If both could, relays would keep it for each other
+   * One of the nodes may only keep a function, or only hold replicas that await tombstones and a handover. If both could, relays would keep it for each other
    * forever.
    */
   private static Set<String> sharedAcross(Gap gap, FunctionView view) {
-    Set<String> shared = new TreeSet<>(view.runBy(gap.one()));
-    shared.addAll(view.runBy(gap.other()));
+    Set<String> shared = new TreeSet<>(neededBy(gap.one(), view));
+    shared.addAll(neededBy(gap.other(), view));
     shared.removeIf(
         function -> !view.holdingPeers(function).containsAll(List.of(gap.one(), gap.other())));
     return shared;
+  }
+
+  /** Returns the functions that a node runs, or keeps as a gateway. */
+  private static Set<String> neededBy(NodeId node, FunctionView view) {
+    FunctionRow row = view.row(node);
+    return row != null && row.getHasUplinks() ? view.wantedBy(node) : view.runBy(node);
   }
 
   /** Only runners count as relays. If keepers did, two nodes could both stop keeping at the same time. */

@@ -1,7 +1,6 @@
 package io.miso.node.replication.peer;
 
 import io.miso.crdt.Crdt;
-import io.miso.grpc.node.v1.PeerPosition;
 import io.miso.grpc.node.v1.PeerStatus;
 import io.miso.grpc.replication.v1.Batch;
 import io.miso.grpc.replication.v1.BatchRefusal;
@@ -237,7 +236,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
   record GetStatus(CompletableFuture<PeerStatus> reply) implements Command {
     @Override
     public void on(PeerCore core) {
-      reply.complete(core.status());
+      reply.complete(core.peer.status(core.now()));
     }
   }
 
@@ -384,20 +383,6 @@ public final class PeerCore implements Core<PeerCore.Command> {
             now(),
             function -> scope.directory().view().wantsHere(function)
                 || scope.objects().table().has(function));
-  }
-
-  /** A peer holds no tombstones that it has confirmed through a relay. */
-  private PeerStatus status() {
-    PeerStatus.Builder status = peer.status(now()).toBuilder();
-    for (PeerPosition.Builder position : status.getPositionsBuilderList()) {
-      String function = position.getFunction();
-      if (uplink == null
-          && copies.lastNumbers(function).ofTombstones()
-              <= table.confirmedInSite.applyAsLong(function)) {
-        position.clearHoldsTombstones();
-      }
-    }
-    return status.build();
   }
 
   /** A peer without an uplink confirms only its own data. */

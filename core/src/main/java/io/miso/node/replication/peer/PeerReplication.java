@@ -89,7 +89,6 @@ public final class PeerReplication implements Replication {
     this.directory = directory;
     this.table = table;
 
-    table.confirmedInSite = tombstones::confirmedInSite;
     table.broadcasts().routeBy(directory);
     table.broadcasts().setPrimaries(table.primaries()::hasAvailablePrimary);
   }
@@ -403,6 +402,14 @@ public final class PeerReplication implements Replication {
             || !view.sites().isEmpty());
   }
 
+  /** Returns true if this node reaches a peer only through a relay, and the peer has not failed to confirm a function's tombstones that way. */
+  public boolean confirmsThroughRelay(NodeId peer, String function) {
+    Connections connections = directory.topology().connections();
+    return !connections.reaches(peer)
+        && connections.relayTo(peer, any -> true).isPresent()
+        && !tombstones.hasFailedToConfirm(peer, function);
+  }
+
   @Override
   public TombstoneRule.Relayed relayedTombstones() {
     return tombstones;
@@ -454,9 +461,6 @@ public final class PeerReplication implements Replication {
 
     /** The actor that runs relayed waits; null until it has started. */
     volatile @Nullable Mailbox<Consumer<PeersCore>> owner;
-
-    /** See {@link RelayedTombstones#confirmedInSite}. */
-    volatile ToLongFunction<String> confirmedInSite = function -> Long.MIN_VALUE;
 
     /** Creates the table of a node without storage. */
     public PeerTable() {

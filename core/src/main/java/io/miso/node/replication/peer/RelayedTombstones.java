@@ -6,7 +6,9 @@ import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.identity.NodeClock;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.replication.sync.SyncPlan;
 import io.miso.node.replication.sync.SyncReport;
 import io.miso.node.runtime.Mailbox;
@@ -21,6 +23,8 @@ import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,7 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
   private static final class OfFunction {
     private final Map<String, Site> sites = new HashMap<>();
     private final Set<String> wanted = new TreeSet<>();
+    private Set<String> failedPeers = Set.of();
     private long usedMs;
   }
 
@@ -95,11 +100,10 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
     return () -> holds.remove(keys);
   }
 
-  /** Returns up to which number all holders in this site have confirmed a function's tombstones, when this node last asked through relays. */
-  synchronized long confirmedInSite(String name) {
+  /** Returns true if a peer did not confirm a function's tombstones when this node last asked its site. */
+  synchronized boolean hasFailedToConfirm(NodeId peer, String name) {
     OfFunction function = functions.get(name);
-    Site site = function == null ? null : function.sites.get(SiteNames.OWN);
-    return site == null ? Long.MIN_VALUE : site.confirmed;
+    return function != null && function.failedPeers.contains(peer.hex());
   }
 
   private boolean isHeld(CrdtKey key) {
@@ -176,6 +180,12 @@ final class RelayedTombstones implements TombstoneRule.Relayed {
 
   private synchronized void answered(
       OfFunction function, List<String> keys, SyncReport report, long nowMs) {
+    if (keys.contains(SiteNames.OWN)) {
+      function.failedPeers = Stream.concat(
+              report.result().missing().stream(), report.result().unreachable().stream())
+          .map(NodeInfo::nodeId)
+          .collect(Collectors.toSet());
+    }
     for (String key : keys) {
       Site site = requireNonNull(function.sites.get(key));
       site.isAsked = false;
