@@ -56,21 +56,22 @@ final class Messages implements Activity {
       return;
     }
     Map<Node, Integer> latest = new HashMap<>();
-    // A restarted node has other subscribers, which may get a message that is still in flight.
+    // A restarted node has other subscribers, which may get a message that is still in flight, even
+    // its own.
     Set<ByteString> seen = new HashSet<>();
     broadcasts(node).listen((messages, handled) -> {
       fleet
           .variant
           .messages(messages)
-          .forEach(message -> received(node.machine, message, seen.add(message.payload()), latest));
+          .forEach(message -> received(node, message, seen.add(message.payload()), latest));
       node.later(0, handled);
     });
     subscriptions(node.machine.site)
         .forEach(channel -> broadcasts(node).setSubscribers(topic(channel), 1));
   }
 
-  private void received(
-      Machine machine, Message message, boolean isFirst, Map<Node, Integer> latest) {
+  private void received(Node node, Message message, boolean isFirst, Map<Node, Integer> latest) {
+    Machine machine = node.machine;
     int index = Integer.parseInt(message.payload().toStringUtf8());
     Sent sent = published.get(index);
     Machine origin = sent.origin().machine;
@@ -78,7 +79,11 @@ final class Messages implements Activity {
     fleet.count("messages received");
     sent.receivers().add(machine);
     fleet.check(
-        isFirst && machine != origin, "{} gets message {} of {} twice", machine, index, origin);
+        isFirst && !node.equals(sent.origin()),
+        "{} gets message {} of {} twice",
+        machine,
+        index,
+        origin);
     fleet.check(
         before == null || before <= index,
         "{} gets message {} of {} out of order, after {}",
