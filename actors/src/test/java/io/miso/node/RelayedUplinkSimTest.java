@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -197,32 +198,35 @@ final class RelayedUplinkSimTest {
     int holder = sites.start("shop", "");
     sites.run(runner, holder);
     sites.advance(10);
-    sites.add(holder, SALES, 5);
-    sites.cluster.await(sites.at(holder).unregister(Sites.FUNCTION, "pod"));
-    sites.advance(60);
-    assertThat(sites.replicas(holder)).isOne();
+    leaveReplicaOn(holder);
     partition(runner, holder);
 
-    sites.delete(runner, SALES);
-    sites.advance(240);
-
-    assertThat(Stream.of(runner, holder).map(sites::replicas)).containsOnly(0);
+    assertDropsTombstone(runner, holder);
   }
 
   @Test
   void nodeThatNoLongerRunsTheFunction_getsTheTombstonesOfTheParent() {
     startFullMesh();
     sites.run(HUB);
-    sites.add(TILL, SALES, 5);
-    sites.cluster.await(sites.at(TILL).unregister(Sites.FUNCTION, "pod"));
-    sites.advance(60);
-    assertThat(sites.replicas(TILL)).isOne();
+    leaveReplicaOn(TILL);
     partition(GATEWAY, TILL);
 
-    sites.delete(HUB, SALES);
-    sites.advance(240);
+    assertDropsTombstone(HUB, GATEWAY, TILL);
+  }
 
-    assertThat(Stream.of(HUB, GATEWAY, TILL).map(sites::replicas)).containsOnly(0);
+  /** Writes on a node, which then stops running the function. */
+  private void leaveReplicaOn(int node) {
+    sites.add(node, SALES, 5);
+    sites.cluster.await(sites.at(node).unregister(Sites.FUNCTION, "pod"));
+    sites.advance(60);
+    assertThat(sites.replicas(node)).isOne();
+  }
+
+  private void assertDropsTombstone(int deleting, int... others) {
+    sites.delete(deleting, SALES);
+    sites.advance(240);
+    assertThat(sites.replicas(deleting)).isZero();
+    assertThat(IntStream.of(others).map(sites::replicas)).containsOnly(0);
   }
 
   private boolean holdsTombstones(int node) {

@@ -241,6 +241,11 @@ public final class Connections {
         .findFirst();
   }
 
+  /** Returns true if this node reaches another node of its site only through a peer. */
+  public boolean isRelayed(NodeId node) {
+    return !reaches(node) && !node.equals(self) && relayTo(node, any -> true).isPresent();
+  }
+
   /** Returns the current gaps, each with the lower id first. */
   List<Gap> gaps() {
     return peers.keySet().stream()

@@ -80,7 +80,7 @@ final class MessageRoutes {
   boolean mayHaveUncountedReaders(Topic channel) {
     FunctionView view = directory.view();
     String function = channel.function();
-    return view.interestedPeers(function).stream().anyMatch(this::isRelayed)
+    return view.interestedPeers(function).stream().anyMatch(connections()::isRelayed)
         || (!view.sites().isEmpty()
             && view.holdingSites(asObject(channel)).stream()
                 .anyMatch(site -> IntStream.range(0, ObjectKey.DATABASES)
@@ -92,15 +92,10 @@ final class MessageRoutes {
   Set<String> functionsBehindRelays() {
     FunctionView view = directory.view();
     Set<String> functions = new TreeSet<>();
-    List<NodeId> relayed = view.rows().keySet().stream().filter(this::isRelayed).toList();
+    List<NodeId> relayed =
+        view.rows().keySet().stream().filter(connections()::isRelayed).toList();
     relayed.forEach(node -> functions.addAll(view.wantedBy(node)));
     return functions;
-  }
-
-  private boolean isRelayed(NodeId node) {
-    return !connections().reaches(node)
-        && !node.equals(directory.view().self())
-        && connections().relayTo(node, any -> true).isPresent();
   }
 
   private Connections connections() {

@@ -23,8 +23,8 @@ final class RouteExchange {
   /** The last time at which the peer was connected, or had no relay. */
   private long unrelayedAtMs;
 
-  /** True if the peer has been reported as a stranger since its last stream. */
-  private boolean isStranger;
+  /** Set when a relay takes over. It lasts until the next stream, even if the topology shows the peer as reachable earlier. */
+  private boolean isQueueOutdated;
 
   /** The peer's last routes on this stream. */
   private PeerRoutes known = PeerRoutes.UNKNOWN;
@@ -38,8 +38,8 @@ final class RouteExchange {
 
   /** Returns true, once, if the peer's queue is outdated: the peer may have dropped tombstones that a relay has confirmed for this node. */
   boolean takeOutdatedQueue() {
-    boolean isOutdated = isStranger;
-    isStranger = false;
+    boolean isOutdated = isQueueOutdated;
+    isQueueOutdated = false;
     return isOutdated;
   }
 
@@ -52,10 +52,10 @@ final class RouteExchange {
   /** Publishes whether the peer is reachable, and sends it this node's routes if they have changed. */
   void update(long nowMs) {
     topology.setPeer(peer.identity().id(), peer.reachable(nowMs));
-    if (peer.hasStream() || peer.reachable(nowMs) || !hasRelay()) {
+    if (peer.hasStream() || !topology.connections().isRelayed(peer.identity().id())) {
       unrelayedAtMs = nowMs;
-    } else if (!isStranger && nowMs - unrelayedAtMs >= RELAYED_AFTER_MS) {
-      isStranger = true;
+    } else if (!isQueueOutdated && nowMs - unrelayedAtMs >= RELAYED_AFTER_MS) {
+      isQueueOutdated = true;
       topology.setRelayed(peer.identity().id());
     }
     Routes own = topology.ownRoutes();
@@ -64,10 +64,6 @@ final class RouteExchange {
       unconfirmedHeartbeats = 0;
       peer.send(PeerFrame.newBuilder().setRoutes(own).build());
     }
-  }
-
-  private boolean hasRelay() {
-    return topology.connections().relayTo(peer.identity().id(), any -> true).isPresent();
   }
 
   void heard(Heartbeat heartbeat) {
