@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class SetAsideClusterSimTest {
   private static final ObjectKey OBJECT = ObjectKey.database("shop", 0);
@@ -219,7 +220,7 @@ final class SetAsideClusterSimTest {
 
   /** The nodes are the cloud, a region, a shop's gateway and till, and a kiosk of the region. */
   @ParameterizedTest
-  @CsvSource({"0, 1", "0, 2", "0, 3", "3, 1", "4, 3", "3, 0"})
+  @CsvSource({"0, 1", "0, 2", "0, 3", "0, 4", "3, 1", "3, 4", "4, 3", "3, 0"})
   void value_returns_ifOnlyANodeOfAnotherSiteRemembersItsTombstone(int restoring, int remembering)
       throws IOException {
     Sites sites = sites();
@@ -237,21 +238,34 @@ final class SetAsideClusterSimTest {
     assertUnconfirmed(restoring);
   }
 
-  @Test
-  void value_staysSetAside_whileASiteBelowARegionWithholdsItsTombstone() throws IOException {
+  /** The nodes are the cloud, and the gateway and the till of a shop that may only read. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void value_returns_ifOnlyAReadOnlySiteRemembersItsTombstone(int remembering) throws IOException {
     Sites sites = sites();
     int hub = sites.start("cloud", "");
-    sites.start("region", "cloud", Map.of());
-    int kiosk = sites.start("kiosk", "region", Map.of());
-    setAsideAgainAfterOthersRestart(sites, hub, kiosk);
+    sites.startReadOnly("shop", "cloud", Map.of());
+    sites.startReadOnly("shop", "", Map.of());
 
+    assertReturnsIfOnlyOneNodeRemembers(sites, hub, remembering);
+
+    setAside(List.of(SALES));
+    cluster.crash(remembering);
+    sites.advance(60);
     assertUnconfirmed(hub);
-    sites.advance(600);
-    assertConfirmed(hub);
-    sites.advance(20);
+  }
 
-    assertRestored(hub, SALES);
-    assertRestored(kiosk, SALES);
+  @Test
+  void value_returns_ifOnlyAReadOnlySiteStillHasItsTombstone() throws IOException {
+    Sites sites = sites();
+    int hub = sites.start("cloud", "");
+    int shop =
+        sites.startReadOnly("shop", "cloud", Map.of("miso.replication.tombstone-retention", "1 h"));
+    restoreAndDelete(sites, hub);
+    assertThat(Stream.of(hub, shop).map(sites::replicas)).containsExactly(0, 1);
+    setAsideAfterOthersRestart(sites, shop);
+
+    assertConfirmedEverywhere(sites, hub);
   }
 
   /** The nodes are a hub, a gateway, a relay, and a till that reaches only the relay. */
@@ -283,24 +297,20 @@ final class SetAsideClusterSimTest {
 
   private void assertReturnsIfOnlyOneNodeRemembers(Sites sites, int restoring, int remembering)
       throws IOException {
-    setAsideAgainAfterOthersRestart(sites, restoring, remembering);
+    restoreAndDelete(sites, restoring);
+    assertThat(IntStream.range(0, cluster.nodes().size()).map(sites::replicas)).containsOnly(0);
+    setAsideAfterOthersRestart(sites, remembering);
+    assertConfirmedEverywhere(sites, restoring);
+  }
+
+  private void assertConfirmedEverywhere(Sites sites, int restoring) {
     assertConfirmed(restoring);
     sites.advance(20);
-
     IntStream.range(0, cluster.nodes().size()).forEach(node -> assertRestored(node, SALES));
   }
 
-  private void setAsideAgainAfterOthersRestart(Sites sites, int restoring, int remembering)
-      throws IOException {
+  private void setAsideAfterOthersRestart(Sites sites, int remembering) throws IOException {
     int[] all = IntStream.range(0, cluster.nodes().size()).toArray();
-    sites.run(all);
-    sites.advance(20);
-    setAside(List.of(SALES));
-    assertConfirmed(restoring);
-    sites.advance(5);
-    sites.delete(restoring, SALES);
-    sites.advance(240);
-    assertThat(IntStream.of(all).map(sites::replicas)).containsOnly(0);
     IntStream.of(all).filter(node -> node != remembering).forEach(node -> {
       cluster.crash(node);
       cluster.restart(node);
@@ -323,6 +333,15 @@ final class SetAsideClusterSimTest {
         .returns(1, SetAsideResponse::getUnconfirmedCount)
         .returns(0, SetAsideResponse::getValuesCount);
     assertThat(run(node, Action.LIST).getValuesList()).hasSize(1);
+  }
+
+  private void restoreAndDelete(Sites sites, int restoring) throws IOException {
+    sites.run(IntStream.range(0, cluster.nodes().size()).toArray());
+    sites.advance(20);
+    setAside(List.of(SALES));
+    assertConfirmedEverywhere(sites, restoring);
+    sites.delete(restoring, SALES);
+    sites.advance(240);
   }
 
   /** Continues until both nodes have dropped the tombstones. */

@@ -14,6 +14,9 @@ import io.miso.node.operation.SyncResult.NodeInfo;
 import io.miso.node.operation.SyncScope;
 import io.miso.node.operation.Update;
 import io.miso.node.simulation.SimulatedCluster;
+import io.miso.node.site.Grant;
+import io.miso.node.site.Prefixes;
+import io.miso.node.site.SitePermit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,6 +49,13 @@ final class Sites implements AutoCloseable {
 
   int start(String site, String parent, Map<String, ?> more) {
     return start(site, parent, addresses(site), more);
+  }
+
+  /** Starts a node whose certificate lets its site read all objects of the parent, and write none. */
+  int startReadOnly(String site, String parent, Map<String, ?> more) {
+    SitePermit permit = new SitePermit(site, "", new Grant(Set.of(), Prefixes.ALL, Prefixes.NONE));
+    cluster.network().certify(SimulatedCluster.addressOf(cluster.nodes().size()), permit);
+    return start(site, parent, more);
   }
 
   /** Starts a node without uplinks that never reaches one node of its site, and waits until a relay connects the two. */

@@ -58,13 +58,9 @@ public final class Collected {
     return lastingBeyond(key, clock.steadyMillis()).map(Published::transientState);
   }
 
-  /** A dropped tombstone, and whether it {@linkplain Collected#isRestorable may be replicated again}. */
-  public record Remembered(Published tombstone, boolean isRestorable) {}
-
-  /** Like {@link #recent}, in the form that a peer is sent. */
-  public synchronized Optional<Remembered> remembered(CrdtKey key) {
-    return lastingBeyond(key, clock.steadyMillis())
-        .map(tombstone -> new Remembered(tombstone, isRestorable(key)));
+  /** Summarizes the {@linkplain #recent recent} tombstone of a key. */
+  public Deletions deletions(CrdtKey key) {
+    return recent(key).map(last -> Deletions.in(last, key.type().empty())).orElse(Deletions.NONE);
   }
 
   /** Returns true if a dropped tombstone may be replicated again. A site that shares a prefix again must not spread its deletions of stale replicas. */

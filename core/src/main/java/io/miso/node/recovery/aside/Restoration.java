@@ -6,6 +6,7 @@ import io.miso.crdt.Precedence;
 import io.miso.crdt.Reissue;
 import io.miso.crdt.ReplicaId;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -21,15 +22,18 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
    *
    * @param value has content at the given time, unless it is a part of a large collection
    * @param current the state under the value's key, including tombstones
+   * @param deleted the ids in deletions that some node applies, and that are not part of the current state
    * @throws NotRestoredException if the change would erase other writes
    */
-  static Restoration of(Crdt<?> value, Crdt<?> current, long nowMs) {
+  static Restoration of(Crdt<?> value, Crdt<?> current, Set<ReplicaId> deleted, long nowMs) {
     Crdt<?> visible = current.at(nowMs);
     requireSameWrites(value.at(nowMs), visible);
     Crdt<?> original = Reissue.withDependents(value.at(nowMs), visible);
     Crdt<?> deletion = deletion(original, visible);
     Crdt<?> copy = SuccessorIds.applyTo(Reissue.withoutRemovedReplicas(original));
-    while (areUsedUp(copy.writers(), current, visible)) {
+    Set<ReplicaId> deletedElsewhere = new HashSet<>(deleted);
+    deletedElsewhere.removeAll(current.replicas());
+    while (areUsedUp(copy.writers(), current, visible, deletedElsewhere)) {
       deletion = Crdt.join(deletion, copy.delete().delta());
       copy = SuccessorIds.applyTo(copy);
     }
@@ -48,11 +52,13 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
   }
 
   /** Returns true if an earlier restoration used these ids, and the name was deleted afterwards. A value that was only overwritten must not count again. */
-  private static boolean areUsedUp(Set<ReplicaId> ids, Crdt<?> current, Crdt<?> visible) {
+  private static boolean areUsedUp(
+      Set<ReplicaId> ids, Crdt<?> current, Crdt<?> visible, Set<ReplicaId> deletedElsewhere) {
     Set<ReplicaId> known = current.replicas();
-    return !Collections.disjoint(ids, known)
-        && Collections.disjoint(ids, visible.writers())
+    boolean areDeletedHere = !Collections.disjoint(ids, known)
         && (!visible.isLive() || ids.stream().map(SuccessorIds::of).anyMatch(known::contains));
+    return Collections.disjoint(ids, visible.writers())
+        && (areDeletedHere || !Collections.disjoint(ids, deletedElsewhere));
   }
 
   /** A writer's later contribution includes its earlier ones, so only a reset can subtract those (docs/adr/0038-cells.md). */

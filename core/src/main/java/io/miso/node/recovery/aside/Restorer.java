@@ -8,7 +8,7 @@ import io.miso.node.engine.Engine;
 import io.miso.node.engine.table.CrdtHandle;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.table.Intake.Incoming;
-import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Transaction;
@@ -17,20 +17,21 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
  * Merges values that were set aside into the node's data. Thread-safe. The computations run on the engine's worker.
  *
  * @param importer joins and replicates a state, and then runs the action
- * @param deletions joins the tombstones that peers remember under a key
+ * @param deletions joins the tombstones of a key from the other nodes, and reports the deletions that they cannot send
  */
 public record Restorer(
     Engine engine,
     Durability durability,
     NodeClock clock,
     BiConsumer<Incoming, Runnable> importer,
-    BiConsumer<CrdtKey, FetchEnd> deletions) {
+    BiConsumer<CrdtKey, Consumer<Deletions>> deletions) {
 
   /** How a restoration has ended, unless it was refused. */
   enum Outcome {
@@ -46,7 +47,7 @@ public record Restorer(
       Durability durability,
       NodeClock clock,
       BiConsumer<Incoming, Runnable> importer) {
-    this(engine, durability, clock, importer, (key, end) -> end.run());
+    this(engine, durability, clock, importer, (key, end) -> end.accept(Deletions.NONE));
   }
 
   /** Restores a value, or fails with a {@link NotRestoredException}. */
@@ -60,19 +61,23 @@ public record Restorer(
     // The first read waits for peer discovery.
     return read(key)
         .thenCompose(before -> fetchDeletions(key))
-        .thenCompose(isAnswered -> merge(key, value, nowMs).thenApply(isVisible -> {
+        .thenCompose(fetched ->
+            read(key).thenCompose(current -> merge(key, value, current, fetched, nowMs)));
+  }
+
+  private CompletionStage<Outcome> merge(
+      CrdtKey key, Crdt<?> value, Crdt<?> current, Deletions fetched, long nowMs) {
+    Deletions unjoined =
+        current.isEmpty() ? engine.droppedTombstones().deletions(key).and(fetched) : fetched;
+    return engine
+        .scan(() -> plan(key, value, current, unjoined, nowMs))
+        .thenCompose(plan -> join(key, plan.delta()).thenCompose(plan.finish()))
+        .thenApply(isVisible -> {
           if (!isVisible) {
             throw NotRestoredException.superseded();
           }
-          return isAnswered ? Outcome.RESTORED : Outcome.UNCONFIRMED;
-        }));
-  }
-
-  /** Returns true if the whole value is visible afterwards. */
-  private CompletionStage<Boolean> merge(CrdtKey key, Crdt<?> value, long nowMs) {
-    return read(key)
-        .thenCompose(current -> engine.scan(() -> planAfterDeletion(key, value, current, nowMs)))
-        .thenCompose(plan -> join(key, plan.delta()).thenCompose(plan.finish()));
+          return unjoined.isComplete() ? Outcome.RESTORED : Outcome.UNCONFIRMED;
+        });
   }
 
   /** Returns true once all restored values are on disk, or false if the disk cannot be written. */
@@ -85,23 +90,13 @@ public record Restorer(
   /** @param finish takes the state after the join, and returns true if the whole value is visible */
   private record Plan(Crdt<?> delta, Function<Crdt<?>, CompletionStage<Boolean>> finish) {}
 
-  /** An earlier restoration has used the same ids, and the nodes apply its tombstone for some time after they have dropped it. */
-  private Plan planAfterDeletion(CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs) {
-    Optional<Crdt<?>> dropped =
-        current.isEmpty() ? engine.droppedTombstones().recent(key) : Optional.empty();
-    if (dropped.isEmpty()) {
-      return plan(key, value, current, nowMs);
-    }
-    Plan plan = plan(key, value, dropped.get(), nowMs);
-    return new Plan(Crdt.join(dropped.get(), plan.delta()), plan.finish());
-  }
-
-  private Plan plan(CrdtKey key, Crdt<?> value, Crdt<?> current, long nowMs) {
+  private Plan plan(CrdtKey key, Crdt<?> value, Crdt<?> current, Deletions unjoined, long nowMs) {
     if (value instanceof BoundedCounter counter) {
-      RightsRestoration rights = RightsRestoration.of(counter, (BoundedCounter) current, nowMs);
+      RightsRestoration rights =
+          RightsRestoration.of(counter, (BoundedCounter) current, unjoined.epochs(), nowMs);
       return new Plan(rights.delta(), joined -> takeRights(key, rights, (BoundedCounter) joined));
     }
-    Restoration restoration = Restoration.of(value, current, nowMs);
+    Restoration restoration = Restoration.of(value, current, unjoined.replicas(), nowMs);
     return new Plan(
         restoration.delta(), joined -> engine.scan(() -> restoration.isVisibleIn(joined, nowMs)));
   }
@@ -136,12 +131,12 @@ public record Restorer(
     return joined.thenCompose(done -> read(key));
   }
 
-  /** Returns true if every node that might remember the deletion of an earlier restoration has answered. Such a node would delete the value again. */
-  private CompletionStage<Boolean> fetchDeletions(CrdtKey key) {
+  /** A node that remembers the deletion of an earlier restoration would ignore the value, or delete it again. */
+  private CompletionStage<Deletions> fetchDeletions(CrdtKey key) {
     requireWritable(key);
-    CompletableFuture<Boolean> isAnswered = new CompletableFuture<>();
-    deletions.accept(key, FetchEnd.reporting(isAnswered::complete));
-    return isAnswered;
+    CompletableFuture<Deletions> fetched = new CompletableFuture<>();
+    deletions.accept(key, fetched::complete);
+    return fetched;
   }
 
   /** Returns the state of a key after its initial fetch, including tombstones. */

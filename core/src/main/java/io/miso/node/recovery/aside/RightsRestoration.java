@@ -6,6 +6,7 @@ import io.miso.crdt.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -20,6 +21,11 @@ record RightsRestoration(List<BoundedCounter> grants, BoundedCounter delta) {
   /** The low bits of an epoch's number; see {@code BoundedCounterState} in {@code state.proto}. */
   private static final int EPOCH_BITS = 30;
 
+  private static final long GENERATION = 1L << EPOCH_BITS;
+
+  /** An epoch above those of {@link #giftTo}. A deletion in it also removes the rights that a disconnected node has taken. */
+  private static final long AFTER_ALL_GIFTS = GENERATION / 4 * 3;
+
   /** Derived generations precede those of real counters, which count seconds since 1970. */
   private static final int GENERATION_BITS = 20;
 
@@ -29,9 +35,11 @@ record RightsRestoration(List<BoundedCounter> grants, BoundedCounter delta) {
    * Computes the first change.
    *
    * @param current the state under the value's key, including tombstones
+   * @param deleted the epochs of deletions that some node applies, and that are not part of the current state
    * @throws NotRestoredException if the amount would count twice, or is too large
    */
-  static RightsRestoration of(BoundedCounter value, BoundedCounter current, long nowMs) {
+  static RightsRestoration of(
+      BoundedCounter value, BoundedCounter current, Set<Long> deleted, long nowMs) {
     List<BoundedCounter> grants = new ArrayList<>();
     BoundedCounter delta = BoundedCounter.empty();
     for (BoundedCounter epoch : value.beginnings()) {
@@ -39,9 +47,10 @@ record RightsRestoration(List<BoundedCounter> grants, BoundedCounter delta) {
       if (present.isLive() && present.era() == epoch.era()) {
         delta = delta.join(epoch); // it was not deleted
       } else if (epoch.isLive()) {
-        BoundedCounter grant = grant(epoch, current);
+        BoundedCounter skipped = skippedGenerations(epoch, current, deleted);
+        BoundedCounter grant = grant(epoch, current.join(skipped));
         grants.add(grant);
-        delta = delta.join(grant);
+        delta = delta.join(skipped).join(grant);
       }
     }
     if (!current.isLive() || current.era() == 0) {
@@ -76,15 +85,33 @@ record RightsRestoration(List<BoundedCounter> grants, BoundedCounter delta) {
     return state.isLive() && grants.stream().allMatch(grant -> has(state, grant));
   }
 
+  /** Returns the deletion of the derived generations that are used up. It is part of the change, so that a repetition skips them too. */
+  private static BoundedCounter skippedGenerations(
+      BoundedCounter epoch, BoundedCounter current, Set<Long> deleted) {
+    BoundedCounter known = deleted.stream()
+        .filter(era -> generation(current, era).isEmpty())
+        .map(era -> BoundedCounter.of(era, Map.of()))
+        .reduce(current, BoundedCounter::join);
+    BoundedCounter skipped = BoundedCounter.empty();
+    for (long era = firstDerived(epoch); isDeleted(generation(known, era)); era += GENERATION) {
+      skipped = skipped.join(BoundedCounter.of(era + AFTER_ALL_GIFTS, Map.of()));
+    }
+    return skipped;
+  }
+
+  private static long firstDerived(BoundedCounter epoch) {
+    return (1 + hash(epoch.era(), GENERATION_BITS)) << EPOCH_BITS;
+  }
+
   private static BoundedCounter grant(BoundedCounter epoch, BoundedCounter current) {
     if (epoch.exactValue().bitLength() >= Long.SIZE || epoch.value() < 0) {
       throw new NotRestoredException(
           "its amount is out of range. Add the amount yourself, and discard it");
     }
-    long first = (1 + hash(epoch.era(), GENERATION_BITS)) << EPOCH_BITS;
+    long first = firstDerived(epoch);
     long era = first;
     while (isDeleted(generation(current, era))) {
-      era += 1L << EPOCH_BITS;
+      era += GENERATION;
     }
     long granted = Math.max(1, epoch.value()); // a row cannot be empty
     BoundedCounter grant = BoundedCounter.of(

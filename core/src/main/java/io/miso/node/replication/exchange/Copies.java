@@ -154,4 +154,9 @@ public interface Copies extends LogReview.Replicas {
   default boolean maySend(CrdtKey key) {
     return true;
   }
+
+  /** Returns true if both nodes may hold a name, even if this one may not send it. */
+  default boolean isShared(ObjectKey object, String name) {
+    return maySend(object, name);
+  }
 }

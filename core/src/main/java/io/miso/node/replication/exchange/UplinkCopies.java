@@ -33,6 +33,11 @@ final class UplinkCopies extends TableCopies {
     return maySend(Frames.object(address), address.getName());
   }
 
+  @Override
+  public boolean isShared(ObjectKey object, String name) {
+    return isReplicated(object.function()) && link.grant().mayRead(object, name);
+  }
+
   private boolean isGranted(CrdtKey key) {
     return isReplicated(key.object().function()) && link.grant().mayRead(key);
   }

@@ -5,7 +5,6 @@ import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
-import io.miso.node.function.NeighbourSite;
 import io.miso.node.function.UplinkState;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
@@ -19,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * This node's part in a fetch of deletions, which has to reach every node that could delete a name on other nodes. A peer passes the question on to the nodes and sites
+ * This node's part in a fetch of deletions, which has to reach every node that holds a name. A peer passes the question on to the nodes and sites
  * that this node does not reach. Its list of nodes is shorter than this node's, so a question cannot circulate.
  *
  * @param questions the question for each node that this one asks
@@ -37,7 +36,7 @@ record DeletionPlan(Map<NodeId, DeletionQuestion> questions, boolean isComplete)
       ObjectKey object, String name, String from, int hops, FunctionDirectory directory) {
     FunctionView view = directory.view();
     Connections connections = directory.topology().connections();
-    Set<String> sites = writingSites(object, name, view);
+    Set<String> sites = holdingSites(object, name, view);
     sites.remove(from);
     Set<NodeId> nodes = new LinkedHashSet<>(view.holdingPeers(object.function()));
     // A peer with an uplink may not have announced the function yet.
@@ -62,14 +61,10 @@ record DeletionPlan(Map<NodeId, DeletionQuestion> questions, boolean isComplete)
     return new DeletionPlan(questions, isComplete && knowsAllNodes);
   }
 
-  /** A child cannot send deletions of read-only data. A parent that was never reached may hold any name. */
-  private static Set<String> writingSites(ObjectKey object, String name, FunctionView view) {
+  /** A parent that was never reached may hold any name. */
+  private static Set<String> holdingSites(ObjectKey object, String name, FunctionView view) {
     Set<String> keys = new LinkedHashSet<>();
-    for (NeighbourSite site : view.holdingSites(object, name)) {
-      if (site.isParent() || site.grant().writable().matches(object, name)) {
-        keys.add(site.key());
-      }
-    }
+    view.holdingSites(object, name).forEach(site -> keys.add(site.key()));
     if (view.hasParent() && !view.hasReachedParent()) {
       keys.add(SiteNames.PARENT);
     }

@@ -2,12 +2,12 @@ package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents;
 import io.miso.node.replication.outbox.PeerTraffic.PeerEvents.Restored;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -47,7 +47,14 @@ final class Fetch {
 
     @Override
     public @Nullable DeletionQuestion deletions() {
-      return deletions.get(peer);
+      return deletions == null ? null : deletions.questionFor(peer);
+    }
+
+    @Override
+    public void found(Deletions answer) {
+      if (deletions != null) {
+        deletions.add(answer);
+      }
     }
 
     @Override
@@ -55,7 +62,6 @@ final class Fetch {
       synchronized (Fetch.this) {
         answers++;
         hasAnswered = true;
-        completeAnswers += complete ? 1 : 0;
         if (complete && seeksValue()) {
           end(Restored.FOUND);
         }
@@ -90,7 +96,7 @@ final class Fetch {
 
   private final ObjectKey object;
   private final String name;
-  private final Map<FetchTarget, DeletionQuestion> deletions;
+  private final @Nullable DeletionFetch deletions;
   private final FetchEnd end;
   private final PeerEvents events;
   private final List<Part> parts;
@@ -100,14 +106,13 @@ final class Fetch {
   private long deadlineMs;
   private int open;
   private int answers;
-  private int completeAnswers;
   private boolean anyLate;
   private volatile boolean over;
 
   /**
    * Creates a fetch that {@link #start} sends.
    *
-   * @param deletions the question for each peer, or empty for a fetch of a value
+   * @param deletions null for a fetch of a value
    * @param deadlineMs when every peer must have responded
    * @param timeoutAtMs when the fetch also stops waiting for deferred answers
    * @param required returns the peers whose answers the fetch awaits beyond both times
@@ -116,7 +121,7 @@ final class Fetch {
       ObjectKey object,
       String name,
       List<FetchTarget> peers,
-      Map<FetchTarget, DeletionQuestion> deletions,
+      @Nullable DeletionFetch deletions,
       long deadlineMs,
       long timeoutAtMs,
       Supplier<Stream<FetchTarget>> required,
@@ -178,7 +183,7 @@ final class Fetch {
   }
 
   private boolean seeksValue() {
-    return deletions.isEmpty();
+    return deletions == null;
   }
 
   private boolean isPatient() {
@@ -210,9 +215,7 @@ final class Fetch {
     if (seeksValue()) {
       events.restored(result);
     }
-    if (seeksValue()
-        ? answers > 0 && result != Restored.TIMEOUT
-        : completeAnswers == parts.size()) {
+    if (seeksValue() ? answers > 0 && result != Restored.TIMEOUT : answers == parts.size()) {
       end.run();
     } else {
       end.unanswered();

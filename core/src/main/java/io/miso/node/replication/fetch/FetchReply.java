@@ -2,7 +2,6 @@ package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.node.engine.replica.Published;
-import io.miso.node.engine.tombstone.Collected;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.log.LogRecord;
@@ -30,15 +29,6 @@ public record FetchReply(
   }
 
   public static FetchReply of(List<Copies.Copy> replicas, long maxWeight) {
-    return of(replicas, maxWeight, DueStates.DIRECT_BYTES);
-  }
-
-  /** Like {@link #of}, but includes every dropped tombstone, because the outbox could not send it later. */
-  public static FetchReply ofDeletions(List<Copies.Copy> replicas, long maxWeight) {
-    return of(replicas, maxWeight, Collected.MAX_WEIGHT);
-  }
-
-  private static FetchReply of(List<Copies.Copy> replicas, long maxWeight, long maxStateWeight) {
     List<Copies.Copy> included = new ArrayList<>(1);
     Set<CrdtKey> left = new HashSet<>();
     long weight = 0;
@@ -51,7 +41,7 @@ public record FetchReply(
       // A replica without an initial fetch of its own may lack what other peers have.
       isComplete |= state.restored();
       long added = LogRecord.weight(replica.key(), state.weight());
-      if (weight + added > maxWeight || state.weight() > maxStateWeight) {
+      if (weight + added > maxWeight || state.weight() > DueStates.DIRECT_BYTES) {
         left.add(replica.key());
       } else {
         included.add(replica);

@@ -4,6 +4,7 @@ import io.miso.grpc.replication.v1.DeletionQuestion;
 import io.miso.grpc.replication.v1.FunctionRow;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.function.Connections;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -132,13 +134,13 @@ public final class Fetches {
         object,
         name,
         selection,
-        Map.of(),
+        null,
         patience(peer -> loading.needsAnswerOf(peer, function), function, patienceMs),
         end);
   }
 
-  /** Joins the tombstones of a name, including dropped ones, from all nodes that could send them. The fetch is unanswered if any of those nodes is offline or silent. */
-  public void fetchDeletions(ObjectKey object, String name, FetchEnd end) {
+  /** Joins the tombstones of a name from all nodes that hold it, and collects the ids in the deletions that they cannot send. The result is incomplete if any of those nodes is offline or silent. */
+  public void fetchDeletions(ObjectKey object, String name, Consumer<Deletions> end) {
     send(
         object,
         name,
@@ -152,7 +154,7 @@ public final class Fetches {
    * @param from the key of that node's site, or {@link SiteNames#OWN}
    */
   public void relayDeletions(
-      ObjectKey object, String name, DeletionQuestion asked, String from, FetchEnd end) {
+      ObjectKey object, String name, DeletionQuestion asked, String from, Consumer<Deletions> end) {
     DeletionPlan plan = from.equals(SiteNames.OWN)
         ? DeletionPlan.ofRelay(asked, scope.directory())
         : DeletionPlan.ofSite(
@@ -160,7 +162,7 @@ public final class Fetches {
     send(object, name, plan, end);
   }
 
-  private void send(ObjectKey object, String name, DeletionPlan plan, FetchEnd end) {
+  private void send(ObjectKey object, String name, DeletionPlan plan, Consumer<Deletions> end) {
     Map<FetchTarget, DeletionQuestion> questions = new LinkedHashMap<>();
     plan.questions().forEach((node, question) -> {
       FetchTarget peer = scope.peers().apply(node);
@@ -168,16 +170,16 @@ public final class Fetches {
         questions.put(peer, question);
       }
     });
-    FetchEnd last =
-        plan.isComplete() && questions.size() == plan.questions().size() ? end : end::unanswered;
+    DeletionFetch fetch = new DeletionFetch(
+        questions, plan.isComplete() && questions.size() == plan.questions().size(), end);
     if (questions.isEmpty()) {
-      last.run();
+      fetch.run();
       return;
     }
     Selection selection = new Selection(List.copyOf(questions.keySet()), timeoutMs);
     Fetch.Patience patience = new Fetch.Patience(
         FetchTarget::isReachable, scope.clock().steadyMillis() + MAX_DELETIONS_WAIT_MS);
-    send(object, name, selection, questions, patience, last);
+    send(object, name, selection, fetch, patience, fetch);
   }
 
   /** Only a reachable peer that has not confirmed the function is worth waiting for. One that cannot save does not answer. */
@@ -210,7 +212,7 @@ public final class Fetches {
           object,
           name,
           selection,
-          Map.of(),
+          null,
           patience(peer -> true, object.function(), Loading.RELAY_MS),
           end);
     }
@@ -312,7 +314,7 @@ public final class Fetches {
       ObjectKey object,
       String name,
       Selection selection,
-      Map<FetchTarget, DeletionQuestion> deletions,
+      @Nullable DeletionFetch deletions,
       Fetch.Patience patience,
       FetchEnd end) {
     long nowMs = scope.clock().steadyMillis();

@@ -6,6 +6,9 @@ import io.miso.grpc.replication.v1.FetchAnswer;
 import io.miso.grpc.replication.v1.FetchRequest;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
+import io.miso.node.codec.DeletionsCodec;
+import io.miso.node.codec.MalformedStateException;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Frames;
@@ -67,8 +70,8 @@ final class OpenQuestions {
   }
 
   /** Takes an answer whose states are joined. */
-  void answered(RestoreAnswer answer) {
-    close(answer.getRequest(), answer.getComplete(), answer.getHasAllDeletions());
+  void answered(RestoreAnswer answer) throws MalformedStateException {
+    close(answer.getRequest(), answer.getComplete(), DeletionsCodec.decode(answer.getDeletions()));
   }
 
   /** Takes an answer whose states are joined. Returns when its request was sent, unless that is forgotten. */
@@ -82,7 +85,7 @@ final class OpenQuestions {
     for (int i = 0; i < sent.count(); i++) {
       long number = answer.getFirst() + i;
       if (!deferred[i]) {
-        close(number, complete[i], false);
+        close(number, complete[i], Deletions.UNKNOWN);
       } else if (open.containsKey(number)) {
         open.get(number).deferred();
       }
@@ -100,10 +103,11 @@ final class OpenQuestions {
     return flags;
   }
 
-  private void close(long number, boolean complete, boolean hasAllDeletions) {
+  private void close(long number, boolean complete, Deletions deletions) {
     Question question = open.remove(number);
     if (question != null) {
-      question.answered(question.deletions() == null ? complete : hasAllDeletions);
+      question.found(deletions);
+      question.answered(complete);
     }
   }
 

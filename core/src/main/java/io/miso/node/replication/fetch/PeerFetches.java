@@ -247,7 +247,7 @@ public final class PeerFetches {
   /**
    * Takes a frame of the fetch protocol, after its states were joined.
    *
-   * @throws MalformedStateException if a request exceeds the limit
+   * @throws MalformedStateException if a request or an answer exceeds its limit
    */
   public void take(PeerFrame frame, long nowMs) throws MalformedStateException {
     switch (frame.getFrameCase()) {

@@ -1,6 +1,7 @@
 package io.miso.node.replication.fetch;
 
 import io.miso.grpc.replication.v1.DeletionQuestion;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.operation.ObjectKey;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +16,9 @@ public interface Question {
   default @Nullable DeletionQuestion deletions() {
     return null;
   }
+
+  /** Takes the ids in an answer to {@link #deletions}, before {@link #answered}. */
+  default void found(Deletions deletions) {}
 
   /** Reports the peer's answer, after its states were joined. */
   void answered(boolean complete);

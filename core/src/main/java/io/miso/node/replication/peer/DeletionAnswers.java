@@ -3,13 +3,15 @@ package io.miso.node.replication.peer;
 import io.miso.crdt.CrdtType;
 import io.miso.grpc.replication.v1.CrdtAddress;
 import io.miso.grpc.replication.v1.RestoreRequest;
+import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.tombstone.Collected;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.ObjectKey;
 import io.miso.node.replication.exchange.Copies;
 import io.miso.node.replication.exchange.Frames;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Serves one peer's {@linkplain io.miso.node.replication.fetch.Fetches#fetchDeletions fetches of deletions}. It runs on the peer's actor. */
@@ -19,23 +21,23 @@ public final class DeletionAnswers {
 
   /** Access to the dropped tombstones of this node and of further nodes. */
   public interface Source {
-    /** See {@link Collected#remembered}. */
-    default Optional<Collected.Remembered> droppedTombstone(CrdtKey key) {
-      return Optional.empty();
+    /** See {@link Collected#deletions}. */
+    default Deletions droppedTombstone(CrdtKey key) {
+      return Deletions.NONE;
     }
 
     /**
      * Fetches deletions from the nodes that the peer reaches through this one.
      *
-     * @param fetched runs in the actor, and receives true if all of those nodes have answered
+     * @param fetched runs in the actor
      */
-    default void relayDeletions(RestoreRequest request, Consumer<Boolean> fetched) {
-      fetched.accept(true);
+    default void relayDeletions(RestoreRequest request, Consumer<Deletions> fetched) {
+      fetched.accept(Deletions.NONE);
     }
   }
 
-  /** @param isComplete false if this node withholds a tombstone that it still applies */
-  record Answer(List<Copies.Copy> states, boolean isComplete) {}
+  /** @param unsent the deletions that this node applies, and that are not among the states */
+  record Answer(List<Copies.Copy> states, Deletions unsent) {}
 
   private final Copies copies;
   private final Source source;
@@ -47,42 +49,48 @@ public final class DeletionAnswers {
   }
 
   /** See {@link Source#relayDeletions}. A name outside an uplink's grant is not passed on. */
-  void relay(RestoreRequest request, Consumer<Boolean> fetched) {
-    if (!copies.maySend(
+  void relay(RestoreRequest request, Consumer<Deletions> fetched) {
+    if (!copies.isShared(
         Frames.object(request.getAddress()), request.getAddress().getName())) {
-      fetched.accept(true);
+      fetched.accept(Deletions.NONE);
       return;
     }
     if (relayed >= MAX_RELAYED) {
-      fetched.accept(false);
+      fetched.accept(Deletions.UNKNOWN);
       return;
     }
     relayed++;
-    source.relayDeletions(request, isComplete -> {
+    source.relayDeletions(request, found -> {
       relayed--;
-      fetched.accept(isComplete);
+      fetched.accept(found);
     });
   }
 
-  /** Returns the tombstones under a name, and the small replicas, which may contain a deletion too. Joins ignore the dropped tombstone of a key that has a replica again, so this does too. */
+  /** Returns the deletions under a name. Joins ignore the dropped tombstone of a key that has a replica again, so this does too. */
   Answer of(CrdtAddress address) {
-    List<Copies.Copy> replicas =
-        copies.asked(address).stream().filter(each -> !each.latest().isEmpty()).toList();
-    List<Copies.Copy> states = new ArrayList<>(replicas);
-    // Each part of a large collection would fetch all of it again.
-    states.removeIf(
-        each -> each.latest().isLive() && each.latest().weight() > Collected.MAX_WEIGHT);
-    boolean isComplete = true;
+    ObjectKey object = Frames.object(address);
+    List<Copies.Copy> states = new ArrayList<>();
+    Deletions unsent = Deletions.NONE;
+    if (!copies.isShared(object, address.getName())) {
+      return new Answer(states, unsent);
+    }
     for (CrdtType type : CrdtType.values()) {
-      CrdtKey key = new CrdtKey(Frames.object(address), address.getName(), type);
-      if (copies.maySend(key) && replicas.stream().noneMatch(each -> each.key().equals(key))) {
-        Optional<Collected.Remembered> dropped = source.droppedTombstone(key);
-        dropped
-            .filter(Collected.Remembered::isRestorable)
-            .ifPresent(each -> states.add(new Copies.Copy(key, each.tombstone())));
-        isComplete &= dropped.map(Collected.Remembered::isRestorable).orElse(true);
+      CrdtKey key = new CrdtKey(object, address.getName(), type);
+      Copies.Copy replica = copies.of(key);
+      if (replica == null || replica.latest().isEmpty()) {
+        unsent = unsent.and(source.droppedTombstone(key));
+      } else if (!copies.maySend(key)) {
+        unsent =
+            unsent.and(Deletions.in(replica.latest().state(), replica.latest().shown()));
+      } else if (!isLargeCollection(replica.latest())) {
+        states.add(replica);
       }
     }
-    return new Answer(states, isComplete);
+    return new Answer(states, unsent);
+  }
+
+  /** The restoration of each part of a large collection would fetch all of it again. */
+  private static boolean isLargeCollection(Published replica) {
+    return replica.isLive() && replica.weight() > Collected.MAX_WEIGHT;
   }
 }

@@ -869,14 +869,17 @@ public final class Peer implements PeerRights.Link, PeerUplink.Link {
 
   private void answerDeletions(RestoreRequest request, long nowMs) {
     StreamLink from = stream.link();
-    deletions.relay(request, isRelayed -> {
+    deletions.relay(request, relayed -> {
       if (from != stream.link()) {
         return;
       }
       Consumer<Boolean> answer = isSaved -> {
         DeletionAnswers.Answer found = deletions.of(request.getAddress());
         shipping.answerDeletions(
-            request, found.states(), isRelayed && isSaved && found.isComplete(), this::send);
+            request,
+            found.states(),
+            found.unsent().and(relayed).completeOnlyIf(isSaved),
+            this::send);
         ship(nowMs);
         effects.wakeAfter(0);
       };

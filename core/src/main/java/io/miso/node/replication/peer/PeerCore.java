@@ -16,8 +16,7 @@ import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.replica.Published;
 import io.miso.node.engine.table.Intake;
 import io.miso.node.engine.table.Intake.Incoming;
-import io.miso.node.engine.table.Replication.FetchEnd;
-import io.miso.node.engine.tombstone.Collected;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.function.Topology;
 import io.miso.node.identity.NodeId;
 import io.miso.node.operation.CrdtKey;
@@ -867,15 +866,15 @@ public final class PeerCore implements Core<PeerCore.Command> {
     }
 
     @Override
-    public Optional<Collected.Remembered> droppedTombstone(CrdtKey key) {
-      return scope.objects().droppedTombstones().remembered(key);
+    public Deletions droppedTombstone(CrdtKey key) {
+      return scope.objects().droppedTombstones().deletions(key);
     }
 
     @Override
-    public void relayDeletions(RestoreRequest request, Consumer<Boolean> fetched) {
+    public void relayDeletions(RestoreRequest request, Consumer<Deletions> fetched) {
       Fetches fetches = table.fetches.getNow(null);
       if (fetches == null) {
-        fetched.accept(false);
+        fetched.accept(Deletions.UNKNOWN);
         return;
       }
       SiteLink from = peer.identity().uplink();
@@ -884,7 +883,7 @@ public final class PeerCore implements Core<PeerCore.Command> {
           request.getAddress().getName(),
           request.getDeletions(),
           from == null ? SiteNames.OWN : from.key(),
-          FetchEnd.reporting(isAnswered -> runner.tell(core -> fetched.accept(isAnswered))));
+          found -> runner.tell(core -> fetched.accept(found)));
     }
 
     @Override

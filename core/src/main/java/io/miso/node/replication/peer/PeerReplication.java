@@ -15,6 +15,7 @@ import io.miso.node.engine.table.LocalChange;
 import io.miso.node.engine.table.ParentSite;
 import io.miso.node.engine.table.Replication;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.engine.tombstone.Holders;
 import io.miso.node.engine.tombstone.TombstoneRule;
 import io.miso.node.function.Connections;
@@ -280,9 +281,9 @@ public final class PeerReplication implements Replication {
 
   /** See {@link Fetches#fetchDeletions}. The callback must only send a message. */
   @SuppressWarnings("FutureReturnValueIgnored") // starting a fetch does not fail
-  public void fetchDeletions(CrdtKey key, FetchEnd fetched) {
+  public void fetchDeletions(CrdtKey key, Consumer<Deletions> fetched) {
     if (directory.view().isOrdered(key.object().function())) {
-      fetched.run();
+      fetched.accept(Deletions.NONE);
     } else {
       table.fetches.thenAccept(
           started -> started.fetchDeletions(key.object(), key.name(), fetched));
@@ -404,9 +405,7 @@ public final class PeerReplication implements Replication {
 
   /** Returns true if this node reaches a peer only through a relay, and the peer has not failed to confirm a function's tombstones that way. */
   public boolean confirmsThroughRelay(NodeId peer, String function) {
-    Connections connections = directory.topology().connections();
-    return !connections.reaches(peer)
-        && connections.relayTo(peer, any -> true).isPresent()
+    return directory.topology().connections().isRelayed(peer)
         && !tombstones.hasFailedToConfirm(peer, function);
   }
 

@@ -136,6 +136,6 @@ public final class FetchAnswers {
 
   private static PeerFrame incomplete(RestoreAnswer answer) {
     return Frames.restoreAnswer(
-        answer.toBuilder().clearComplete().clearHasAllDeletions().build());
+        answer.toBuilder().clearComplete().clearDeletions().build());
   }
 }

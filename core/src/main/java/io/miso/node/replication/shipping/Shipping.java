@@ -9,10 +9,12 @@ import io.miso.grpc.replication.v1.EncodedStates;
 import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.grpc.replication.v1.SummaryAnswer;
+import io.miso.node.codec.DeletionsCodec;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.codec.record.Encodable;
 import io.miso.node.engine.table.ChangeCursor;
 import io.miso.node.engine.table.ChangeNumbers;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.KeyHash;
 import io.miso.node.operation.ObjectKey;
@@ -230,13 +232,13 @@ public final class Shipping {
   public void answerDeletions(
       RestoreRequest request,
       List<Copies.Copy> states,
-      boolean isComplete,
+      Deletions unsent,
       Consumer<PeerFrame> peer) {
-    FetchReply reply = FetchReply.ofDeletions(states, FetchReply.room(to.maxFrameBytes()));
+    FetchReply reply = FetchReply.of(states, FetchReply.room(to.maxFrameBytes()));
     answers.send(
         Frames.object(request.getAddress()),
         reply.answer(request.getRequest()).toBuilder()
-            .setHasAllDeletions(isComplete)
+            .setDeletions(DeletionsCodec.encode(unsent))
             .build(),
         reply.left(),
         Optional::empty,

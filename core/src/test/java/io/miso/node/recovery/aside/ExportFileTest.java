@@ -30,6 +30,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,7 +129,7 @@ final class ExportFileTest {
               Selection.of(SetAsideRequest.getDefaultInstance()))
           .orElseThrow();
       assertThat(line.hasExpired(10)).isFalse();
-      Restoration restoration = Restoration.of(line.state(), current, 10);
+      Restoration restoration = Restoration.of(line.state(), current, Set.of(), 10);
       current = Crdt.join(current, restoration.delta());
       assertThat(restoration.isVisibleIn(current, 10)).isTrue();
     }

@@ -20,7 +20,9 @@ import io.miso.crdt.RWSet;
 import io.miso.crdt.ReplicaId;
 import io.miso.crdt.TimedChange;
 import io.miso.crdt.Value;
+import io.miso.node.engine.tombstone.Deletions;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -36,16 +38,22 @@ final class RestorationTest {
   }
 
   private static Crdt<?> restore(Crdt<?> value, Crdt<?> current, ReplicaId node) {
+    return restore(value, current, Deletions.NONE, node);
+  }
+
+  private static Crdt<?> restore(
+      Crdt<?> value, Crdt<?> current, Deletions unjoined, ReplicaId node) {
     if (value instanceof BoundedCounter counter && current instanceof BoundedCounter present) {
-      RightsRestoration rights = RightsRestoration.of(counter, present, NOW);
+      RightsRestoration rights = RightsRestoration.of(counter, present, unjoined.epochs(), NOW);
       BoundedCounter granted = present.join(rights.delta());
       return granted.join(rights.giftTo(node, granted));
     }
-    return Crdt.join(current, Restoration.of(value, current, NOW).delta());
+    return Crdt.join(
+        current, Restoration.of(value, current, unjoined.replicas(), NOW).delta());
   }
 
   private static boolean isVisible(Crdt<?> value, Crdt<?> current) {
-    return Restoration.of(value, current, NOW).isVisibleIn(restore(value, current), NOW);
+    return Restoration.of(value, current, Set.of(), NOW).isVisibleIn(restore(value, current), NOW);
   }
 
   private static Crdt<?> deleted(Crdt<?> state) {
@@ -201,14 +209,42 @@ final class RestorationTest {
         .hasMessageContaining("another version");
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void value_survivesATombstoneOfAnotherNode_andCountsOnce(CrdtType type) {
+    Crdt<?> value = SampleValues.of(type, NOW);
+    Crdt<?> tombstone = restore(value, type.empty()).delete().state();
+
+    Crdt<?> restored = restore(value, type.empty(), Deletions.in(tombstone, tombstone), HERE);
+
+    assertThat(List.of(
+            Crdt.join(restored, tombstone),
+            restore(value, restored, THERE),
+            Crdt.join(restored, restore(value, type.empty(), THERE))))
+        .extracting(state -> SampleValues.describe(state, NOW))
+        .containsOnly(SampleValues.describe(value, NOW));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void deletionsOfOtherWrites_areNotPartOfTheChange(CrdtType type) {
+    Crdt<?> value = SampleValues.of(type, NOW);
+    Crdt<?> tombstone =
+        SampleValues.write(type.empty(), THERE, 1, NOW + 5_000).delete().state();
+
+    assertThat(restore(value, type.empty(), Deletions.in(tombstone, tombstone), HERE))
+        .isEqualTo(restore(value, type.empty()));
+  }
+
   @Test
   void interruptedRestorationOfRights_isCompleted() {
     BoundedCounter value = ((BoundedCounter) SampleValues.of(CrdtType.BOUNDED_COUNTER, NOW))
         .setSpreading(true, () -> NOW)
         .state();
 
-    BoundedCounter restored = (BoundedCounter)
-        restore(value, RightsRestoration.of(value, BoundedCounter.empty(), NOW).delta());
+    BoundedCounter restored = (BoundedCounter) restore(
+        value,
+        RightsRestoration.of(value, BoundedCounter.empty(), Set.of(), NOW).delta());
 
     assertThat(restored.rights(HERE)).isEqualTo(7);
     assertThat(restored.isSpreading()).isTrue();

@@ -12,6 +12,7 @@ import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.KnownRows;
 import io.miso.node.function.PeerRoutes;
 import io.miso.node.function.UplinkState;
+import io.miso.node.identity.NodeId;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.site.Grant;
 import io.miso.node.site.Prefixes;
@@ -124,15 +125,17 @@ final class DeletionPlanTest {
   }
 
   @Test
-  void askingSite_andReadOnlyChildren_areLeftOut() {
+  void askingSite_isLeftOut_andAnOfflineReadOnlyChildIsMissed() {
     directory = KnownRows.directory(id(1), "f");
     addConnectedChild("asking", 5);
     addConnectedChild("writing", 6);
+    Map<NodeId, DeletionQuestion> questions =
+        Map.of(id(6), DeletionQuestion.newBuilder().setHops(2).build());
+    assertThat(plan("asking", 3)).isEqualTo(new DeletionPlan(questions, true));
+
     addChild("reading", new Grant(Set.of(), Prefixes.ALL, Prefixes.NONE));
 
-    assertThat(plan("asking", 3))
-        .isEqualTo(new DeletionPlan(
-            Map.of(id(6), DeletionQuestion.newBuilder().setHops(2).build()), true));
+    assertThat(plan("asking", 3)).isEqualTo(new DeletionPlan(questions, false));
   }
 
   @Test

@@ -13,11 +13,13 @@ import io.miso.grpc.replication.v1.PeerFrame;
 import io.miso.grpc.replication.v1.RestoreAnswer;
 import io.miso.grpc.replication.v1.RestoreRequest;
 import io.miso.node.TestNodes;
+import io.miso.node.codec.DeletionsCodec;
 import io.miso.node.codec.MalformedStateException;
 import io.miso.node.engine.heap.Fullness;
 import io.miso.node.engine.heap.HeapRoom;
 import io.miso.node.engine.heap.HeapUse;
 import io.miso.node.engine.table.Replication.FetchEnd;
+import io.miso.node.engine.tombstone.Deletions;
 import io.miso.node.function.FunctionDirectory;
 import io.miso.node.function.FunctionView;
 import io.miso.node.function.KnownRows;
@@ -62,6 +64,7 @@ final class FetchesCoreTest {
   private final CompletableFuture<Void> firstRound = new CompletableFuture<>();
   private final Map<NodeId, FetchTarget> targets = new HashMap<>();
   private final List<String> ended = new ArrayList<>();
+  private final List<Deletions> found = new ArrayList<>();
   private final Set<String> waitForNear = new HashSet<>();
   private long nowMs;
   private long timerMs;
@@ -120,12 +123,12 @@ final class FetchesCoreTest {
           nowMs);
     }
 
-    private void answerDeletions(boolean hasAll) throws MalformedStateException {
+    private void answerDeletions(Deletions deletions) throws MalformedStateException {
       answer(FetchAnswer.newBuilder().addDeferred(0));
       peer.take(
           Frames.restoreAnswer(RestoreAnswer.newBuilder()
               .setRequest(last().getFirst())
-              .setHasAllDeletions(hasAll)
+              .setDeletions(DeletionsCodec.encode(deletions))
               .build()),
           nowMs);
     }
@@ -195,43 +198,44 @@ final class FetchesCoreTest {
     two.answer(FetchAnswer.newBuilder().addComplete(0));
     three.answer(FetchAnswer.newBuilder());
 
-    fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
+    fetches.fetchDeletions(OBJECT, "deleted", found::add);
     assertThat(three.last().getDeletionsMap()).containsOnlyKeys(0);
-    two.answerDeletions(true);
+    two.answerDeletions(new Deletions(Set.of(), Set.of(2L), true));
     pass(3_000);
     assertThat(ended).containsExactly("value");
+    assertThat(found).isEmpty();
 
-    three.answerDeletions(true);
-    assertThat(ended).containsExactly("value", "deleted");
+    three.answerDeletions(new Deletions(Set.of(), Set.of(3L), true));
+    assertThat(found).containsExactly(new Deletions(Set.of(), Set.of(2L, 3L), true));
 
-    fetches.fetchDeletions(OBJECT, "withheld", end("withheld"));
-    two.answerDeletions(true);
-    three.answerDeletions(false);
-    assertThat(ended).endsWith("withheld unanswered");
+    fetches.fetchDeletions(OBJECT, "behind a relay", found::add);
+    two.answerDeletions(Deletions.NONE);
+    three.answerDeletions(Deletions.UNKNOWN);
+    assertThat(found).endsWith(Deletions.UNKNOWN);
   }
 
   @Test
-  void fetchOfDeletions_isUnanswered_ifAnOlderPeerSendsOnlyTheValue() throws Exception {
+  void fetchOfDeletions_isIncomplete_ifAnOlderPeerSendsOnlyTheValue() throws Exception {
     Remote two = remote(2).caughtUp();
     Remote three = remote(3).caughtUp();
-    fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
+    fetches.fetchDeletions(OBJECT, "deleted", found::add);
 
-    two.answerDeletions(true);
+    two.answerDeletions(Deletions.NONE);
     three.answer(FetchAnswer.newBuilder().addComplete(0));
 
-    assertThat(ended).containsExactly("deleted unanswered");
+    assertThat(found).containsExactly(Deletions.UNKNOWN);
   }
 
   @Test
-  void fetchOfDeletions_isUnanswered_ifOnePeerStaysSilent() throws Exception {
+  void fetchOfDeletions_isIncomplete_ifOnePeerStaysSilent() throws Exception {
     Remote two = remote(2).caughtUp();
     remote(3).caughtUp();
-    fetches.fetchDeletions(OBJECT, "deleted", end("deleted"));
-    two.answerDeletions(true);
+    fetches.fetchDeletions(OBJECT, "deleted", found::add);
+    two.answerDeletions(Deletions.NONE);
 
     pass(11_000);
 
-    assertThat(ended).containsExactly("deleted unanswered");
+    assertThat(found).containsExactly(Deletions.UNKNOWN);
   }
 
   @Test
