@@ -255,15 +255,23 @@ final class SetAsideClusterSimTest {
     assertUnconfirmed(hub);
   }
 
-  @Test
-  void value_returns_ifOnlyAReadOnlySiteStillHasItsTombstone() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void value_returns_ifOnlyAReadOnlySiteStillHasItsTombstone(boolean isBehindGateway)
+      throws IOException {
     Sites sites = sites();
     int hub = sites.start("cloud", "");
-    int shop =
-        sites.startReadOnly("shop", "cloud", Map.of("miso.replication.tombstone-retention", "1 h"));
+    if (isBehindGateway) {
+      sites.startReadOnly("shop", "cloud", Map.of());
+    }
+    int holder = sites.startReadOnly(
+        "shop",
+        isBehindGateway ? "" : "cloud",
+        Map.of("miso.replication.tombstone-retention", "1 h"));
     restoreAndDelete(sites, hub);
-    assertThat(Stream.of(hub, shop).map(sites::replicas)).containsExactly(0, 1);
-    setAsideAfterOthersRestart(sites, shop);
+    setAsideAfterOthersRestart(sites, holder);
+    assertThat(IntStream.range(0, holder).map(sites::replicas)).containsOnly(0);
+    assertThat(sites.replicas(holder)).isOne();
 
     assertConfirmedEverywhere(sites, hub);
   }

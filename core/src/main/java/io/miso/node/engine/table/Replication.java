@@ -24,21 +24,6 @@ public interface Replication {
     default void unanswered() {
       run();
     }
-
-    /** Returns a callback that reports whether the fetch was answered. */
-    static FetchEnd reporting(Consumer<Boolean> isAnswered) {
-      return new FetchEnd() {
-        @Override
-        public void run() {
-          isAnswered.accept(true);
-        }
-
-        @Override
-        public void unanswered() {
-          isAnswered.accept(false);
-        }
-      };
-    }
   }
 
   /** Sends local changes, of any functions, to the peers that run them. A peer joins adjacent changes of one object in one step if they fit into a batch. */

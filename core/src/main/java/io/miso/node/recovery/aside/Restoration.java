@@ -6,7 +6,6 @@ import io.miso.crdt.Precedence;
 import io.miso.crdt.Reissue;
 import io.miso.crdt.ReplicaId;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.Set;
 
 /**
@@ -31,9 +30,8 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
     Crdt<?> original = Reissue.withDependents(value.at(nowMs), visible);
     Crdt<?> deletion = deletion(original, visible);
     Crdt<?> copy = SuccessorIds.applyTo(Reissue.withoutRemovedReplicas(original));
-    Set<ReplicaId> deletedElsewhere = new HashSet<>(deleted);
-    deletedElsewhere.removeAll(current.replicas());
-    while (areUsedUp(copy.writers(), current, visible, deletedElsewhere)) {
+    while (areUsedUp(copy.writers(), current, visible)
+        || areDeletedElsewhere(copy.writers(), deleted, current, visible)) {
       deletion = Crdt.join(deletion, copy.delete().delta());
       copy = SuccessorIds.applyTo(copy);
     }
@@ -52,13 +50,19 @@ record Restoration(Crdt<?> copy, Crdt<?> delta) {
   }
 
   /** Returns true if an earlier restoration used these ids, and the name was deleted afterwards. A value that was only overwritten must not count again. */
-  private static boolean areUsedUp(
-      Set<ReplicaId> ids, Crdt<?> current, Crdt<?> visible, Set<ReplicaId> deletedElsewhere) {
+  private static boolean areUsedUp(Set<ReplicaId> ids, Crdt<?> current, Crdt<?> visible) {
     Set<ReplicaId> known = current.replicas();
-    boolean areDeletedHere = !Collections.disjoint(ids, known)
+    return !Collections.disjoint(ids, known)
+        && Collections.disjoint(ids, visible.writers())
         && (!visible.isLive() || ids.stream().map(SuccessorIds::of).anyMatch(known::contains));
-    return Collections.disjoint(ids, visible.writers())
-        && (areDeletedHere || !Collections.disjoint(ids, deletedElsewhere));
+  }
+
+  /** Returns true if another node applies a deletion of these ids that this node lacks. An unconfirmed restoration may have used them here since. */
+  private static boolean areDeletedElsewhere(
+      Set<ReplicaId> ids, Set<ReplicaId> deleted, Crdt<?> current, Crdt<?> visible) {
+    return ids.stream()
+        .filter(deleted::contains)
+        .anyMatch(id -> !current.replicas().contains(id) || visible.writers().contains(id));
   }
 
   /** A writer's later contribution includes its earlier ones, so only a reset can subtract those (docs/adr/0038-cells.md). */

@@ -89,7 +89,6 @@ record RightsRestoration(List<BoundedCounter> grants, BoundedCounter delta) {
   private static BoundedCounter skippedGenerations(
       BoundedCounter epoch, BoundedCounter current, Set<Long> deleted) {
     BoundedCounter known = deleted.stream()
-        .filter(era -> generation(current, era).isEmpty())
         .map(era -> BoundedCounter.of(era, Map.of()))
         .reduce(current, BoundedCounter::join);
     BoundedCounter skipped = BoundedCounter.empty();

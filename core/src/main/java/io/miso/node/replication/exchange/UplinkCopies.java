@@ -29,10 +29,6 @@ final class UplinkCopies extends TableCopies {
     return super.maySend(key) && link.maySend(key);
   }
 
-  private boolean maySend(CrdtAddress address) {
-    return maySend(Frames.object(address), address.getName());
-  }
-
   @Override
   public boolean isShared(ObjectKey object, String name) {
     return isReplicated(object.function()) && link.grant().mayRead(object, name);
@@ -64,7 +60,7 @@ final class UplinkCopies extends TableCopies {
 
   @Override
   public boolean areSaved(CrdtAddress asked) {
-    return !maySend(asked) || super.areSaved(asked);
+    return !isShared(Frames.object(asked), asked.getName()) || super.areSaved(asked);
   }
 
   @Override

@@ -79,14 +79,20 @@ public final class DeletionAnswers {
       Copies.Copy replica = copies.of(key);
       if (replica == null || replica.latest().isEmpty()) {
         unsent = unsent.and(source.droppedTombstone(key));
-      } else if (!copies.maySend(key)) {
-        unsent =
-            unsent.and(Deletions.in(replica.latest().state(), replica.latest().shown()));
       } else if (!isLargeCollection(replica.latest())) {
-        states.add(replica);
+        if (copies.maySend(key)) {
+          states.add(replica);
+        } else {
+          unsent = unsent.and(deletionsIn(replica.latest(), type));
+        }
       }
     }
     return new Answer(states, unsent);
+  }
+
+  private static Deletions deletionsIn(Published replica, CrdtType type) {
+    return Deletions.in(
+        replica.transientState(), replica.isLive() ? replica.shown() : type.empty());
   }
 
   /** The restoration of each part of a large collection would fetch all of it again. */

@@ -23,6 +23,7 @@ import io.miso.crdt.Value;
 import io.miso.node.engine.tombstone.Deletions;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -223,6 +224,31 @@ final class RestorationTest {
             Crdt.join(restored, restore(value, type.empty(), THERE))))
         .extracting(state -> SampleValues.describe(state, NOW))
         .containsOnly(SampleValues.describe(value, NOW));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void unconfirmedValue_movesPastATombstoneThatIsReportedLater(CrdtType type) {
+    Crdt<?> value = SampleValues.of(type, NOW);
+    Crdt<?> unconfirmed = restore(value, type.empty());
+    Crdt<?> tombstone = unconfirmed.delete().state();
+
+    Crdt<?> repeated = restore(value, unconfirmed, Deletions.in(tombstone, tombstone), HERE);
+
+    assertThat(Stream.of(repeated, Crdt.join(repeated, tombstone)))
+        .extracting(state -> SampleValues.describe(state, NOW))
+        .containsOnly(SampleValues.describe(value, NOW));
+  }
+
+  @Test
+  void overwrittenValue_doesNotReturn_ifAnotherNodeReportsTheSameRemoval() {
+    Crdt<?> value = SampleValues.of(CrdtType.MV_REGISTER, NOW);
+    Crdt<?> overwritten = SampleValues.write(restore(value, value.type().empty()), THERE, 1, NOW);
+    Deletions reported = Deletions.in(overwritten, overwritten);
+    assertThat(reported.replicas()).isNotEmpty();
+
+    assertThat(SampleValues.describe(restore(value, overwritten, reported, HERE), NOW))
+        .isEqualTo(SampleValues.describe(overwritten, NOW));
   }
 
   @ParameterizedTest
