@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from dataclasses import dataclass
+from datetime import date
 
 import pytest
 
@@ -23,6 +24,21 @@ class Sensor:
 
 def put(client: miso.Miso, id: str, site: str | None, restarts: int) -> None:
     client.stateful_object(id).document("state", Sensor).set(Sensor(site, restarts))
+
+
+@dataclass
+class Task:
+    due: date
+
+
+@pytest.mark.usefixtures("miso_function")
+def test_dates_have_an_order_and_ranges() -> None:
+    with miso.connect() as client:
+        for n, month in enumerate((10, 9, 2)):
+            client.stateful_object(f"t{n}").document("task", Task).set(Task(date(2027, month, 1)))
+        late = client.documents("task", Task).where(field("/due").at_least(date(2027, 3, 1)))
+
+        assert [match.object_id for match in late.order_by("/due").list()] == ["t1", "t0"]
 
 
 @pytest.mark.usefixtures("miso_function")

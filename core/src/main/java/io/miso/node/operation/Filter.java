@@ -20,7 +20,7 @@ public record Filter(Kind kind, JsonPointer path, List<Value> operands, List<Fil
 
   public static final Filter ALL = of(Kind.AND, List.of());
 
-  /** The tests. A comparison is false unless the field has the {@link Value.Kind} of its operand. */
+  /** The tests. A comparison is false unless the field has the {@link Value.Kind} of its operand. Of the arrays, only {@link IntegerTuples} compare. */
   public enum Kind {
     /** The field equals one of any number of operands. */
     IN,
@@ -99,11 +99,11 @@ public record Filter(Kind kind, JsonPointer path, List<Value> operands, List<Fil
       case LESS, AT_MOST, GREATER, AT_LEAST -> {
         if (only == null
             || only == Value.Kind.NULL
-            || only == Value.Kind.ARRAY
+            || (only == Value.Kind.ARRAY && !IntegerTuples.includes(operands.get(0)))
             || only == Value.Kind.OBJECT) {
-          throw invalid(
-              "the comparison of '" + path
-                  + "' needs one number, string, boolean or byte string. A local date or time is an array; store it as a string or an instant to compare it");
+          throw invalid("the comparison of '" + path
+              + "' needs one number, string, boolean, byte string, or array of 1 to "
+              + IntegerTuples.MAX_LENGTH + " integers, such as a local date");
         }
       }
       case PREFIX -> require(only == Value.Kind.TEXT, "a prefix must be one string");

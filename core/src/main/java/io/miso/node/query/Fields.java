@@ -7,6 +7,7 @@ import io.miso.crdt.Document;
 import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.node.operation.Filter;
+import io.miso.node.operation.IntegerTuples;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
@@ -55,6 +56,8 @@ interface Fields {
       return accepts.test(
           Arrays.compareUnsigned(text.value().getBytes(UTF_8), other.value().getBytes(UTF_8)));
     }
-    return field.kind() == operand.kind() && accepts.test(field.compareTo(operand));
+    return field.kind() == operand.kind()
+        && IntegerTuples.includes(field) == IntegerTuples.includes(operand)
+        && accepts.test(field.compareTo(operand));
   }
 }

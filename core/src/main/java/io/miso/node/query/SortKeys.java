@@ -2,9 +2,11 @@ package io.miso.node.query;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.miso.crdt.ArrayValue;
 import io.miso.crdt.ByteValue;
 import io.miso.crdt.Value;
 import io.miso.node.operation.Filter;
+import io.miso.node.operation.IntegerTuples;
 import io.miso.node.operation.SortField;
 import io.miso.node.storage.store.KeyRange;
 import java.io.ByteArrayOutputStream;
@@ -15,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes fields as keys whose unsigned order is the order of queries: missing, null, booleans, numbers, strings, bytes, arrays, objects. All arrays are equal in it, and so are all
+ * Encodes fields as keys whose unsigned order is the order of queries: missing, null, booleans, numbers, strings, bytes, {@link IntegerTuples}, other arrays, objects. All other arrays are equal in it, and so are all
  * objects. The keys are stored in indexes and cursors, so the encoding must not change.
  *
  * <p>Invariant: no key is a prefix of another. Keys can therefore be concatenated, and inverting a key reverses its order.
@@ -26,6 +28,7 @@ final class SortKeys {
 
   private static final byte MISSING = 1;
   private static final byte[] END_OF_STRING = {0, 1};
+  private static final byte END_OF_TUPLE = 0;
 
   private SortKeys() {}
 
@@ -99,9 +102,19 @@ final class SortKeys {
       case NUMBER -> number((byte) 4, value);
       case TEXT -> string((byte) 5, bytesOf(value));
       case BYTES -> string((byte) 6, bytesOf(value));
-      case ARRAY -> new byte[] {7};
-      case OBJECT -> new byte[] {8};
+      case ARRAY ->
+        IntegerTuples.includes(value) ? tuple((byte) 7, (ArrayValue) value) : new byte[] {8};
+      case OBJECT -> new byte[] {9};
     };
+  }
+
+  /** The end sorts before the key of a further element. */
+  private static byte[] tuple(byte tag, ArrayValue integers) {
+    ByteArrayOutputStream key = new ByteArrayOutputStream();
+    key.write(tag);
+    integers.elements().forEach(element -> key.writeBytes(ascending(element)));
+    key.write(END_OF_TUPLE);
+    return key.toByteArray();
   }
 
   /** Encodes the nearest double, and then the distance from it, which only an integer beyond 2^53 has. */

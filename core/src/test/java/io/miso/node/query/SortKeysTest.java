@@ -6,13 +6,15 @@ import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.node.operation.Filter;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Covers the values that SQLite lacks: bytes, NaN, infinities, and the edges of 64 bits. */
+/** Covers the values that SQLite lacks: bytes, tuples, NaN, infinities, and the edges of 64 bits. */
 final class SortKeysTest {
   private static final byte[] BEFORE = {2};
   private static final List<Filter.Kind> COMPARISONS =
@@ -51,6 +53,20 @@ final class SortKeysTest {
     }
   }
 
+  @Test
+  void otherArrays_followTheTuples_andPassNoComparison() {
+    Value tuple = Value.array(List.of(Value.of(Long.MAX_VALUE)));
+    for (List<Value> elements :
+        List.of(List.<Value>of(), List.of(Value.of(0.5)), Collections.nCopies(8, Value.of(1L)))) {
+      Value array = Value.array(elements);
+      Fields document = path -> Optional.of(array);
+
+      assertThat(Arrays.compareUnsigned(key(tuple, false), key(array, false))).isNegative();
+      assertThat(COMPARISONS)
+          .noneMatch(kind -> document.match(Filter.of(kind, JsonPointer.ROOT, List.of(tuple))));
+    }
+  }
+
   private byte[] key(Value value, boolean isDescending) {
     return SortKeys.concat(SortKeys.concat(BEFORE, SortKeys.of(value, isDescending)), bytes());
   }
@@ -60,11 +76,15 @@ final class SortKeysTest {
     double[] reals = {
       Double.NaN, Double.POSITIVE_INFINITY, Double.NEGATIVE_INFINITY, 0x1p63, -0x1.0000000000001p63
     };
-    return switch (random.nextInt(6)) {
+    return switch (random.nextInt(8)) {
       case 0 -> Value.of(random.nextBoolean());
       case 1 -> Value.of(reals[random.nextInt(reals.length)]);
       case 2 -> Value.of(random.nextInt(9) / 2.0 - 2);
       case 3 -> Value.of(bytes());
+      case 4, 5 ->
+        Value.array(Stream.generate(() -> Value.of(random.nextInt(3) - 1L))
+            .limit(1 + random.nextInt(7))
+            .toList());
       default -> Value.of(edges[random.nextInt(edges.length)] + random.nextInt(2_051) - 1_025);
     };
   }

@@ -21,6 +21,7 @@ import java.math.BigDecimal;
 import java.time.DayOfWeek;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.util.List;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -53,6 +54,37 @@ interface QueryContract {
     assertThat(indexed.cursor()).isEmpty();
     assertThat(worst.countAsync().toCompletableFuture().join()).isEqualTo(3);
     assertThat(pair().here().scanObjects("").stream()).doesNotContain("miso:indexes");
+  }
+
+  @Test
+  default void localTimes_haveAnOrderAndRanges_withAndWithoutAnIndex() {
+    record Task(LocalDateTime due) {}
+    ElementType<Task> type = JacksonElements.of(Task.class);
+    LocalDateTime start = LocalDate.of(2027, 9, 30).atTime(8, 0);
+    List<LocalDateTime> times = List.of(
+        start.plusYears(1),
+        start.plusDays(1),
+        start.plusSeconds(1),
+        start.plusNanos(1),
+        start,
+        start.minusHours(1));
+    for (int i = 0; i < times.size(); i++) {
+      pair().here().statefulObject("t" + i).getDocument("task", type).set(new Task(times.get(i)));
+    }
+    Documents<Task> tasks = pair().here().documents("task", type);
+    Query<Task> soon = tasks
+        .where(field("/due").atLeast(start).and(field("/due").lessThan(LocalDate.of(2028, 1, 1))))
+        .orderBy("/due");
+
+    QueryPage<Task> scanned = soon.page();
+    Wait.until("the index is ready", () -> tasks.createIndex("/due"));
+    QueryPage<Task> indexed = soon.page();
+
+    assertThat(scanned.matches())
+        .extracting(Match::objectId)
+        .containsExactly("t4", "t3", "t2", "t1");
+    assertThat(indexed.matches()).isEqualTo(scanned.matches());
+    assertThat(indexed.examined()).isEqualTo(4);
   }
 
   @Test
@@ -131,7 +163,7 @@ interface QueryContract {
         sensors.after("no cursor"))) {
       assertThatThrownBy(invalid::list).isInstanceOf(MisoException.InvalidRequest.class);
     }
-    assertThatThrownBy(sensors.where(field("/due").atLeast(LocalDate.of(2027, 1, 2)))::list)
+    assertThatThrownBy(sensors.where(field("/due").atLeast(List.of("2027", "1")))::list)
         .hasMessageContainingAll("'/due'", "local date");
     assertThatThrownBy(sensors::createIndex).isInstanceOf(MisoException.InvalidRequest.class);
     Recorder<MatchChange<Sensor>> told = new Recorder<>();

@@ -34,17 +34,9 @@ final class Oracle implements AutoCloseable {
     for (String field : query.order()) {
       String direction = field.startsWith("-") ? " desc, " : ", ";
       String path = path(field.substring(field.indexOf('/')));
-      order
-          .append("""
-              case json_type(json, %s) when 'null' then 1 when 'false' then 2 when 'true' then 3
-                when 'integer' then 4 when 'real' then 4 when 'text' then 5 when 'array' then 6
-                when 'object' then 7 else 0 end""".formatted(path))
-          .append(direction)
-          .append("""
-              case json_type(json, %1$s) when 'array' then 0 when 'object' then 0
-                when 'text' then substr(cast(json ->> %1$s as blob), 1, 256)
-                else json ->> %1$s end""".formatted(path))
-          .append(direction);
+      for (String key : sortKeys(path)) {
+        order.append(key).append(direction);
+      }
     }
     String sql = "select id from documents where instr(id, '%s') = 1 and %s order by %s id limit %d"
         .formatted(
@@ -60,6 +52,23 @@ final class Oracle implements AutoCloseable {
       }
     }
     return ids;
+  }
+
+  /** The only short arrays in the documents are pairs. */
+  private static List<String> sortKeys(String path) {
+    String isTuple = """
+        (json_array_length(json, %1$s) = 2 and json_type(json -> %1$s, '$[0]') = 'integer'
+          and json_type(json -> %1$s, '$[1]') = 'integer')""".formatted(path);
+    return List.of(
+        """
+        case json_type(json, %s) when 'null' then 1 when 'false' then 2 when 'true' then 3
+          when 'integer' then 4 when 'real' then 4 when 'text' then 5 when 'array' then iif(%s, 6, 7)
+          when 'object' then 8 else 0 end""".formatted(path, isTuple),
+        """
+        case json_type(json, %1$s) when 'array' then iif(%2$s, json -> %1$s ->> 0, 0) when 'object' then 0
+          when 'text' then substr(cast(json ->> %1$s as blob), 1, 256)
+          else json ->> %1$s end""".formatted(path, isTuple),
+        "iif(%2$s, json -> %1$s ->> 1, 0)".formatted(path, isTuple));
   }
 
   private static String condition(Filter filter) {
