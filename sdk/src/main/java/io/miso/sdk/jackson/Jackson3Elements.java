@@ -63,11 +63,15 @@ public final class Jackson3Elements {
       .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
       .addModule(AbsentPrimitives3.module())
+      .addModule(SortedSets3.module())
       .build();
 
   /** The mapper for untyped values. */
   private static final ObjectMapper PLAIN =
       JsonMapper.builder().addMixIn(Element.Bytes.class, Plain.Binary.class).build();
+
+  private static final SetOrder SET_ORDER =
+      SetOrder.ofStoredForms(sets -> codec(DEFAULT, Object.class, Times.Format.CURRENT, sets));
 
   private Jackson3Elements() {}
 
@@ -95,8 +99,17 @@ public final class Jackson3Elements {
   }
 
   private static <E> MappedCodec<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
+    return codec(
+        mapper, type, times, times == Times.Format.LEGACY ? SetOrder.ITERATION : SET_ORDER);
+  }
+
+  private static <E> MappedCodec<E> codec(
+      ObjectMapper mapper, Type type, Times.Format times, SetOrder sets) {
     JavaType known = mapper.constructType(type);
-    ObjectWriter writer = mapper.writerFor(known).withAttribute(Times.Format.class, times);
+    ObjectWriter writer = mapper
+        .writerFor(known)
+        .withAttribute(Times.Format.class, times)
+        .withAttribute(SetOrder.class, sets);
     return new Codec<>(
         mapper,
         known,

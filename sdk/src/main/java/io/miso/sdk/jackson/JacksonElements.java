@@ -50,9 +50,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A record is stored as an object, a list as an array, a {@code byte[]} as bytes, and an enum
- * constant as its name. The order of members and map entries does not affect equality, but the
- * iteration order of lists and sets does. A {@code HashSet} component can therefore turn equal
- * values into different elements; use a {@code TreeSet} instead. Times keep their nanoseconds,
+ * constant as its name. The order of members and map entries does not affect equality. A set is
+ * sorted, unless it has an order of its own, like a {@code LinkedHashSet}. Times keep their nanoseconds,
  * offsets and zones. Numbers are compared by value: the {@code BigDecimal} 19.90 is read as 19.9,
  * and -0.0 as 0.
  *
@@ -80,11 +79,15 @@ public final class JacksonElements {
       .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
       .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
       .addModule(AbsentPrimitives.module())
+      .addModule(SortedSets.module())
       .build();
 
   /** The mapper for untyped values. */
   private static final ObjectMapper PLAIN =
       JsonMapper.builder().addMixIn(Element.Bytes.class, Plain.Binary.class).build();
+
+  private static final SetOrder SET_ORDER =
+      SetOrder.ofStoredForms(sets -> codec(DEFAULT, Object.class, Times.Format.CURRENT, sets));
 
   private JacksonElements() {}
 
@@ -112,8 +115,17 @@ public final class JacksonElements {
   }
 
   private static <E> MappedCodec<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
+    return codec(
+        mapper, type, times, times == Times.Format.LEGACY ? SetOrder.ITERATION : SET_ORDER);
+  }
+
+  private static <E> MappedCodec<E> codec(
+      ObjectMapper mapper, Type type, Times.Format times, SetOrder sets) {
     JavaType known = mapper.constructType(type);
-    ObjectWriter writer = mapper.writerFor(known).withAttribute(Times.Format.class, times);
+    ObjectWriter writer = mapper
+        .writerFor(known)
+        .withAttribute(Times.Format.class, times)
+        .withAttribute(SetOrder.class, sets);
     return new Codec<>(
         mapper,
         known,

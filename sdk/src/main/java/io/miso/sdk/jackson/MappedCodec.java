@@ -45,7 +45,7 @@ interface MappedCodec<E> extends ElementType<E> {
   }
 
   /** An immutable set of one element claims an order on some JDKs, even if its class keeps none. */
-  private static boolean keepsOrder(Set<?> set) {
+  static boolean keepsOrder(Set<?> set) {
     Spliterator<?> elements = set.spliterator();
     return elements.hasCharacteristics(Spliterator.ORDERED)
         && (set.size() > 1 || !elements.hasCharacteristics(Spliterator.IMMUTABLE));

@@ -149,6 +149,9 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     if (parts.stream().anyMatch(part -> Times.looksLikeUtc(part.value()))) {
       markTimes(value, encoding, parts, bits).ifPresent(known::add);
     }
+    if (legacy != null && hasSortedSet(value, parts)) {
+      known.add(legacy.encode(value));
+    }
     List<Element> read = seen.of(encoding);
     if (!read.isEmpty()) {
       // The source needs no check, and would fail it if a field defaults to the current time.
@@ -168,6 +171,13 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
         : AbsentMembers.asNulls(encoding, declared)
             .map(completed -> withDroppedNulls(forms, parts, bits, ElementPart.allOf(completed)))
             .orElse(forms);
+  }
+
+  /** Release 0.5 stored such a set in its iteration order. */
+  private boolean hasSortedSet(E value, List<ElementPart> parts) {
+    return parts.stream()
+            .anyMatch(part -> part.value() instanceof List<?> items && items.size() > 1)
+        && codec.shapesOf(value).containsValue("set");
   }
 
   private Map<String, List<String>> propertiesOf(E value) {

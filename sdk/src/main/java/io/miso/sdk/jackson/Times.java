@@ -35,7 +35,7 @@ final class Times {
   /** An attribute of a writer. */
   enum Format {
     CURRENT,
-    /** As in release 0.5: a number if that loses nothing, and otherwise {@code toString()}. */
+    /** As in release 0.5: a number if that loses nothing, and otherwise {@code toString()}. Sets are not sorted. */
     LEGACY,
     /** Never stored: lets {@link #fieldsOf} distinguish times from strings. */
     MARKED,
