@@ -25,8 +25,8 @@ public interface StatefulObject extends ObjectCrdts {
   /**
    * Deletes the CRDT with this name, of any type, on all nodes. The deletion removes the writes
    * that this node has seen; concurrent writes on other nodes survive, except on a
-   * {@link BoundedCounter}. Handles remain usable: a deleted counter, for example, counts from 0
-   * again.
+   * {@link BoundedCounter}, and except the edits of a {@link Document}. Handles remain usable: a
+   * deleted counter, for example, counts from 0 again.
    *
    * @return true if the CRDT existed; false if it was never written or was already deleted
    */
