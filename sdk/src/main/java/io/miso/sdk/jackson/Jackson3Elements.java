@@ -71,7 +71,7 @@ public final class Jackson3Elements {
       JsonMapper.builder().addMixIn(Element.Bytes.class, Plain.Binary.class).build();
 
   private static final SetOrder SET_ORDER =
-      SetOrder.ofStoredForms(sets -> codec(DEFAULT, Object.class, Times.Format.CURRENT, sets));
+      new SetOrder(sets -> codec(DEFAULT, Object.class, Times.Format.CURRENT, sets), List.of());
 
   private Jackson3Elements() {}
 
@@ -157,6 +157,12 @@ public final class Jackson3Elements {
       } catch (JacksonException e) {
         throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
       }
+    }
+
+    @Override
+    public Element encodeUnsorted(E value) {
+      ObjectWriter unsorted = writer.withAttribute(SetOrder.class, SetOrder.ITERATION);
+      return new Codec<E>(mapper, type, unsorted, reader, names).encode(value);
     }
 
     @Override

@@ -50,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>A record is stored as an object, a list as an array, a {@code byte[]} as bytes, and an enum
- * constant as its name. The order of members and map entries does not affect equality. A set is
+ * constant as its name. The order of members and map entries does not affect equality. A set of the JDK is
  * sorted, unless it has an order of its own, like a {@code LinkedHashSet}. Times keep their nanoseconds,
  * offsets and zones. Numbers are compared by value: the {@code BigDecimal} 19.90 is read as 19.9,
  * and -0.0 as 0.
@@ -87,7 +87,7 @@ public final class JacksonElements {
       JsonMapper.builder().addMixIn(Element.Bytes.class, Plain.Binary.class).build();
 
   private static final SetOrder SET_ORDER =
-      SetOrder.ofStoredForms(sets -> codec(DEFAULT, Object.class, Times.Format.CURRENT, sets));
+      new SetOrder(sets -> codec(DEFAULT, Object.class, Times.Format.CURRENT, sets), List.of());
 
   private JacksonElements() {}
 
@@ -171,6 +171,12 @@ public final class JacksonElements {
       } catch (IOException e) {
         throw new UncheckedIOException(e); // unexpected: all I/O is in memory
       }
+    }
+
+    @Override
+    public Element encodeUnsorted(E value) {
+      ObjectWriter unsorted = writer.withAttribute(SetOrder.class, SetOrder.ITERATION);
+      return new Codec<E>(mapper, type, unsorted, reader, names).encode(value);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.miso.sdk.jackson;
 
+import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PartEncoder;
 import java.util.Arrays;
@@ -10,12 +11,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.Spliterator;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.stream.BaseStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link MappedType} that depends on the version of Jackson. */
 interface MappedCodec<E> extends ElementType<E> {
+  /** Like {@link #encode}, with each set in its iteration order. */
+  Element encodeUnsorted(E value);
+
   /** See {@link PartEncoder#shapesOf}. The value must be one that {@link #encode} accepts. */
   Map<String, String> shapesOf(E value);
 
@@ -47,8 +52,9 @@ interface MappedCodec<E> extends ElementType<E> {
   /** An immutable set of one element claims an order on some JDKs, even if its class keeps none. */
   static boolean keepsOrder(Set<?> set) {
     Spliterator<?> elements = set.spliterator();
-    return elements.hasCharacteristics(Spliterator.ORDERED)
-        && (set.size() > 1 || !elements.hasCharacteristics(Spliterator.IMMUTABLE));
+    return set instanceof CopyOnWriteArraySet<?>
+        || (elements.hasCharacteristics(Spliterator.ORDERED)
+            && (set.size() > 1 || !elements.hasCharacteristics(Spliterator.IMMUTABLE)));
   }
 
   /** A list in any other object may be a local date that was read without a type. */

@@ -149,7 +149,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     if (parts.stream().anyMatch(part -> Times.looksLikeUtc(part.value()))) {
       markTimes(value, encoding, parts, bits).ifPresent(known::add);
     }
-    if (legacy != null && hasSortedSet(value, parts)) {
+    if (legacy != null && hasReorderedSet(value, encoding, parts)) {
       known.add(legacy.encode(value));
     }
     List<Element> read = seen.of(encoding);
@@ -174,10 +174,10 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   }
 
   /** Release 0.5 stored such a set in its iteration order. */
-  private boolean hasSortedSet(E value, List<ElementPart> parts) {
+  private boolean hasReorderedSet(E value, Element encoding, List<ElementPart> parts) {
     return parts.stream()
             .anyMatch(part -> part.value() instanceof List<?> items && items.size() > 1)
-        && codec.shapesOf(value).containsValue("set");
+        && !codec.encodeUnsorted(value).equals(encoding);
   }
 
   private Map<String, List<String>> propertiesOf(E value) {

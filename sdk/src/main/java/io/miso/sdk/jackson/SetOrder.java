@@ -6,61 +6,81 @@ import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.ElementOrder;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attribute of a writer. It sorts the items of a set that has no order of its own by their stored forms, as Python does, so that equal values become equal elements.
+ * An attribute of a writer. It sorts a set that has no order of its own, so that equal values become equal elements. The sort keys are the stored forms of the items, as in Python.
+ * Enum constants get the order of an {@link EnumSet}.
  *
- * @param keys encodes the items; null to keep the iteration order
+ * @param codecs returns a codec for any class that writes sets in a given order; null to keep the iteration order
+ * @param enclosing the sets whose sort keys the writer is encoding
  */
-record SetOrder(@Nullable ElementType<Object> keys) {
-  static final SetOrder ITERATION = new SetOrder(null);
+record SetOrder(@Nullable Function<SetOrder, ElementType<Object>> codecs, List<Set<?>> enclosing) {
+  static final SetOrder ITERATION = new SetOrder(null, List.of());
 
-  /**
-   * Returns the order of stored forms. The keys have only one further level of sorted sets, because an item may refer to the owner of its set.
-   *
-   * @param codecs returns a codec for any class that writes sets in an order
-   */
-  static SetOrder ofStoredForms(Function<SetOrder, ElementType<Object>> codecs) {
-    return new SetOrder(codecs.apply(new SetOrder(codecs.apply(ITERATION))));
-  }
+  /** Deeper sets stay unsorted within sort keys, because each level would double the work. */
+  private static final int MAX_ENCLOSING = 2;
 
-  /** Returns true if instances of a class may need sorting. Another library's class may have a serializer that needs that very class. */
+  /** Returns true if instances of a class may need sorting. The serializer of an EnumSet, or of another library's class, needs that very class. */
   static boolean appliesTo(Class<?> type) {
-    return type.getName().startsWith("java.") && !List.class.isAssignableFrom(type);
+    return type.getName().startsWith("java.")
+        && !List.class.isAssignableFrom(type)
+        && !EnumSet.class.isAssignableFrom(type);
   }
 
   /** Returns a collection with the same items, in the order to write. */
   Collection<?> arrange(Collection<?> items) {
-    if (keys == null
+    if (codecs == null
         || items.size() < 2
         || !(items instanceof Set<?> set)
         || MappedCodec.keepsOrder(set)) {
       return items;
     }
-    List<@Nullable Object> unsorted = new ArrayList<>(set);
-    List<Element> forms;
-    try {
-      forms = ((Element.Array) keys.encode(unsorted))
-          .items().stream()
-              .map(item -> Element.ofArray(Collections.singletonList(item)))
-              .toList();
-    } catch (MisoException.InvalidRequest invalid) {
-      return items; // the caller's serialization reports the error with its whole path
+    if (enclosing.stream().anyMatch(outer -> outer == set)) {
+      throw Plain.invalid("", "an item refers to its set, so it has no sort key", null);
     }
-    return new Arranged(IntStream.range(0, forms.size())
+    if (!enclosing.isEmpty()) {
+      return enclosing.size() < MAX_ENCLOSING ? sorted(set, codecs) : items;
+    }
+    try {
+      return sorted(set, codecs);
+    } catch (MisoException.InvalidRequest noKeys) {
+      return items; // if the set itself is invalid, its serialization reports that with the whole
+      // path
+    }
+  }
+
+  private Set<?> sorted(Set<?> set, Function<SetOrder, ElementType<Object>> keyCodecs) {
+    List<@Nullable Object> items = new ArrayList<>(set);
+    SetOrder inner = new SetOrder(
+        keyCodecs, Stream.concat(enclosing.stream(), Stream.of(set)).toList());
+    List<?> forms = ((Element.Array) keyCodecs.apply(inner).encode(items)).items();
+    List<Element> keys = IntStream.range(0, items.size())
+        .mapToObj(i -> keyOf(items.get(i), forms.get(i)))
+        .toList();
+    return new Arranged(IntStream.range(0, items.size())
         .boxed()
-        .sorted(Comparator.comparing(forms::get, ElementOrder.INSTANCE))
-        .map(unsorted::get)
+        .sorted(Comparator.comparing(keys::get, ElementOrder.INSTANCE))
+        .map(items::get)
         .toList());
+  }
+
+  /** The form has no type id, so the class breaks ties. */
+  @SuppressWarnings("EnumOrdinal") // an EnumSet has this order
+  private static Element keyOf(@Nullable Object item, @Nullable Object form) {
+    return Element.ofArray(Arrays.asList(
+        item instanceof Enum<?> constant ? constant.ordinal() : form,
+        item == null ? "" : item.getClass().getName()));
   }
 
   /** Unlike a {@code LinkedHashSet}, it claims no order, so an update of a document writes no moves. */

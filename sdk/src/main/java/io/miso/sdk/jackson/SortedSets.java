@@ -16,8 +16,6 @@ import com.fasterxml.jackson.databind.ser.ContextualSerializer;
 import com.fasterxml.jackson.databind.type.CollectionType;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.EnumSet;
-import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Jackson 2 write sets in the writer's {@link SetOrder}. */
@@ -53,12 +51,7 @@ final class SortedSets extends BeanSerializerModifier {
     @Override
     public JsonSerializer<?> createContextual(
         SerializerProvider provider, @Nullable BeanProperty property) throws JsonMappingException {
-      // The serializer of an EnumSet accepts no other class.
-      return type.isTypeOrSubTypeOf(EnumSet.class)
-          ? provider.findContentValueSerializer(
-              provider.getTypeFactory().constructCollectionType(HashSet.class, getContentType()),
-              property)
-          : new Sorting(type, provider.handleSecondaryContextualization(unsorted, property));
+      return new Sorting(type, provider.handleSecondaryContextualization(unsorted, property));
     }
 
     @Override

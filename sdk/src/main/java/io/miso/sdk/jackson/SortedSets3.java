@@ -1,8 +1,6 @@
 package io.miso.sdk.jackson;
 
 import java.util.Collection;
-import java.util.EnumSet;
-import java.util.HashSet;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.databind.BeanDescription;
@@ -48,12 +46,7 @@ final class SortedSets3 extends ValueSerializerModifier {
     @Override
     public ValueSerializer<?> createContextual(
         SerializationContext context, @Nullable BeanProperty property) {
-      // The serializer of an EnumSet accepts no other class.
-      return type.isTypeOrSubTypeOf(EnumSet.class)
-          ? context.findContentValueSerializer(
-              context.getTypeFactory().constructCollectionType(HashSet.class, getContentType()),
-              property)
-          : new Sorting(type, context.handleSecondaryContextualization(unsorted, property));
+      return new Sorting(type, context.handleSecondaryContextualization(unsorted, property));
     }
 
     @Override

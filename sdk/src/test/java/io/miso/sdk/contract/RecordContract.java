@@ -36,11 +36,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
@@ -164,6 +166,23 @@ interface RecordContract {
 
     assertThat(max.getValue().map(OffsetDateTime::toInstant)).contains(later.toInstant());
     assertThat(min.getValue().map(OffsetDateTime::toInstant)).contains(earlier.toInstant());
+  }
+
+  @Test
+  default void recordsWithEqualSets_areOneElement() {
+    record Tagged(Set<String> tags) {}
+    ORSet<Element> raw = pair().objectHere().getORSet("tagged", ElementType.ELEMENT);
+    ORSet<Tagged> typed = pair().objectHere().getORSet("tagged", JacksonElements.of(Tagged.class));
+    // These two strings have one hash code, so they keep the order of their insertion.
+    Tagged one = new Tagged(new HashSet<>(List.of("BB", "Aa")));
+    Tagged equal = new Tagged(new HashSet<>(List.of("Aa", "BB")));
+    typed.add(one);
+    assertThat(typed.addIfAbsent(equal)).isFalse();
+    typed.remove(equal);
+    assertThat(raw.size()).isZero();
+
+    raw.add(Element.ofObject(Map.of("tags", List.of("BB", "Aa"))));
+    assertThat(typed.addIfAbsent(one)).as("the form of release 0.5").isFalse();
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.jackson.RecordsOfEitherJacksonTest.Jackson;
 import java.math.BigInteger;
 import java.time.DayOfWeek;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.EnumSet;
@@ -23,6 +24,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -39,7 +42,11 @@ final class SetOrderTest {
 
   interface Shape {}
 
-  record Circle(int radius) implements Shape {}
+  record Circle(int size) implements Shape {}
+
+  record Square(int size) implements Shape {}
+
+  record Event(Set<String> tags, Instant at) {}
 
   record Drawing(@JsonTypeInfo(use = JsonTypeInfo.Id.CLASS) Set<Shape> shapes) {}
 
@@ -49,11 +56,11 @@ final class SetOrderTest {
     public Set<Person> friends = new HashSet<>();
   }
 
-  private static Tagged tagged(String... tags) {
+  private static Tagged tagged(@Nullable String... tags) {
     return new Tagged(new HashSet<>(Arrays.asList(tags)));
   }
 
-  private static Element tags(String... tags) {
+  private static Element tags(@Nullable String... tags) {
     return Element.ofObject(Map.of("tags", Arrays.asList(tags)));
   }
 
@@ -73,19 +80,22 @@ final class SetOrderTest {
   @ParameterizedTest
   @EnumSource
   void setWithAnOrder_keepsIt(Jackson jackson) {
-    Tagged ordered = new Tagged(new LinkedHashSet<>(List.of("b", "a")));
+    List<String> items = List.of("b", "a");
 
-    assertThat(jackson.of(Tagged.class).encode(ordered)).isEqualTo(tags("b", "a"));
+    assertThat(List.of(
+            new Tagged(new LinkedHashSet<>(items)), new Tagged(new CopyOnWriteArraySet<>(items))))
+        .extracting(jackson.of(Tagged.class)::encode)
+        .containsOnly(tags("b", "a"));
   }
 
   @ParameterizedTest
   @EnumSource
-  void items_areSortedByTheirStoredForms(Jackson jackson) {
+  void items_areSortedByTheirStoredForms_andConstantsAsInAnEnumSet(Jackson jackson) {
     ElementType<Schedule> type = jackson.of(Schedule.class);
     EnumSet<DayOfWeek> days = EnumSet.of(DayOfWeek.MONDAY, DayOfWeek.FRIDAY);
     Map<String, Set<LocalDate>> dates =
         Map.of("x", Set.of(LocalDate.of(2027, 10, 1), LocalDate.of(2027, 9, 2)));
-    List<String> names = List.of("FRIDAY", "MONDAY");
+    List<String> names = List.of("MONDAY", "FRIDAY");
     Element stored = Element.ofObject(Map.of(
         "days",
         names,
@@ -120,6 +130,9 @@ final class SetOrderTest {
     assertThat(type.forms(tagged("BB", "Aa")).known())
         .containsExactly(tags("Aa", "BB"), tags("BB", "Aa"));
     assertThat(type.forms(tagged("x", "y")).known()).containsExactly(tags("x", "y"));
+    Event event = new Event(tagged("x", "y").tags(), Instant.ofEpochSecond(1_800_000_000));
+    assertThat(((EvolvingType<Event>) jackson.of(Event.class)).forms(event).known())
+        .hasSize(1);
   }
 
   @ParameterizedTest
@@ -128,6 +141,9 @@ final class SetOrderTest {
     Drawing drawing = new Drawing(Set.of(new Circle(2), new Circle(1)));
     ElementType<Drawing> drawings = jackson.of(Drawing.class);
     assertThat(drawings.decode(drawings.encode(drawing))).isEqualTo(drawing);
+    assertThat(drawings.encode(new Drawing(new HashSet<>(List.of(new Circle(1), new Square(1))))))
+        .isEqualTo(
+            drawings.encode(new Drawing(new HashSet<>(List.of(new Square(1), new Circle(1))))));
 
     Person centre = new Person();
     for (String name : List.of("a", "b")) {
