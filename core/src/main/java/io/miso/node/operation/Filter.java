@@ -20,7 +20,7 @@ public record Filter(Kind kind, JsonPointer path, List<Value> operands, List<Fil
 
   public static final Filter ALL = of(Kind.AND, List.of());
 
-  /** The tests. A comparison is false unless the field has the {@link Value.Kind} of its operand. Of the arrays, only {@link IntegerTuples} compare. */
+  /** The tests. A comparison is false unless the field has the {@link Value.Kind} of its operand. Arrays compare only if they are {@link IntegerTuples}. */
   public enum Kind {
     /** The field equals one of any number of operands. */
     IN,
