@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,11 +108,11 @@ public final class Filter {
   /**
    * Returns this filter with its values in the forms of {@link Element.Array#items}.
    *
-   * @param encoder converts each value that is not null
+   * @param encoder converts each value that is not null, given the path of its field
    */
-  public Filter encoded(UnaryOperator<Object> encoder) {
+  public Filter encoded(BiFunction<String, Object, Object> encoder) {
     List<@Nullable Object> values = new ArrayList<>();
-    operands.forEach(value -> values.add(value == null ? null : encoder.apply(value)));
+    operands.forEach(value -> values.add(value == null ? null : encoder.apply(path, value)));
     return new Filter(
         kind,
         path,

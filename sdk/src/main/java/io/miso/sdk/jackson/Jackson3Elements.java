@@ -77,10 +77,7 @@ public final class Jackson3Elements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return MappedType.ofDefaultMapper(
-        type,
-        times -> codec(DEFAULT, type, times),
-        () -> codec(DEFAULT, Object.class, Times.Format.CURRENT));
+    return MappedType.ofDefaultMapper(type, times -> codec(DEFAULT, type, times));
   }
 
   /**
@@ -93,9 +90,7 @@ public final class Jackson3Elements {
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     return MappedType.ofOwnMapper(
-        mapper.constructType(type).getRawClass(),
-        times -> codec(mapper, type, times),
-        () -> codec(mapper, Object.class, Times.Format.CURRENT));
+        mapper.constructType(type).getRawClass(), times -> codec(mapper, type, times));
   }
 
   private static <E> MappedCodec<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
@@ -151,18 +146,28 @@ public final class Jackson3Elements {
 
     @Override
     public Element encode(E value) {
-      try (TokenBuffer tokens = TokenBuffer.forGeneration()) {
-        writer.writeValue(tokens, value);
-        return Plain.element(PLAIN.readValue(tokens.asParser(), Object.class));
-      } catch (JacksonException e) {
-        throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
-      }
+      return encode(writer, value);
     }
 
     @Override
     public Element encodeUnsorted(E value) {
-      ObjectWriter unsorted = writer.withAttribute(SetOrder.class, SetOrder.ITERATION);
-      return new Codec<E>(mapper, type, unsorted, reader, names).encode(value);
+      return encode(writer.withAttribute(SetOrder.class, SetOrder.ITERATION), value);
+    }
+
+    @Override
+    public Element encodePart(String path, Object part) {
+      return encode(
+          writer.forType(PartAtPath3.class),
+          new PartAtPath3(type, JsonPointer.compile(path.startsWith("/") ? path : ""), part));
+    }
+
+    private Element encode(ObjectWriter using, Object value) {
+      try (TokenBuffer tokens = TokenBuffer.forGeneration()) {
+        using.writeValue(tokens, value);
+        return Plain.element(PLAIN.readValue(tokens.asParser(), Object.class));
+      } catch (JacksonException e) {
+        throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
+      }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.miso.sdk.jackson;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -93,10 +94,7 @@ public final class JacksonElements {
 
   /** Returns a codec for a class, using the default mapper. */
   public static <E> ElementType<E> of(Class<E> type) {
-    return MappedType.ofDefaultMapper(
-        type,
-        times -> codec(DEFAULT, type, times),
-        () -> codec(DEFAULT, Object.class, Times.Format.CURRENT));
+    return MappedType.ofDefaultMapper(type, times -> codec(DEFAULT, type, times));
   }
 
   /**
@@ -109,9 +107,7 @@ public final class JacksonElements {
    */
   public static <E> ElementType<E> of(ObjectMapper mapper, Type type) {
     return MappedType.ofOwnMapper(
-        mapper.constructType(type).getRawClass(),
-        times -> codec(mapper, type, times),
-        () -> codec(mapper, Object.class, Times.Format.CURRENT));
+        mapper.constructType(type).getRawClass(), times -> codec(mapper, type, times));
   }
 
   private static <E> MappedCodec<E> codec(ObjectMapper mapper, Type type, Times.Format times) {
@@ -163,20 +159,30 @@ public final class JacksonElements {
 
     @Override
     public Element encode(E value) {
+      return encode(writer, value);
+    }
+
+    @Override
+    public Element encodeUnsorted(E value) {
+      return encode(writer.withAttribute(SetOrder.class, SetOrder.ITERATION), value);
+    }
+
+    @Override
+    public Element encodePart(String path, Object part) {
+      return encode(
+          writer.forType(PartAtPath.class),
+          new PartAtPath(type, JsonPointer.compile(path.startsWith("/") ? path : ""), part));
+    }
+
+    private Element encode(ObjectWriter using, Object value) {
       try (TokenBuffer tokens = new TokenBuffer(mapper, false)) {
-        writer.writeValue(tokens, value);
+        using.writeValue(tokens, value);
         return Plain.element(PLAIN.readValue(tokens.asParser(), Object.class));
       } catch (JacksonException e) {
         throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
       } catch (IOException e) {
         throw new UncheckedIOException(e); // unexpected: all I/O is in memory
       }
-    }
-
-    @Override
-    public Element encodeUnsorted(E value) {
-      ObjectWriter unsorted = writer.withAttribute(SetOrder.class, SetOrder.ITERATION);
-      return new Codec<E>(mapper, type, unsorted, reader, names).encode(value);
     }
 
     @Override

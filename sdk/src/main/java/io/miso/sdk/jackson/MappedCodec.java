@@ -21,6 +21,9 @@ interface MappedCodec<E> extends ElementType<E> {
   /** Like {@link #encode}, with each set in its iteration order. */
   Element encodeUnsorted(E value);
 
+  /** See {@link PartEncoder#encodePart}. An invalid path names no field, and the node refuses it later. */
+  Element encodePart(String path, Object part);
+
   /** See {@link PartEncoder#shapesOf}. The value must be one that {@link #encode} accepts. */
   Map<String, String> shapesOf(E value);
 

@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The element type of a class that either version of Jackson maps. It knows the other forms of a value. */
@@ -41,7 +40,6 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   private final MappedCodec<E> codec;
   private final @Nullable ElementType<E> legacy;
   private final @Nullable ElementType<E> marked;
-  private final Supplier<ElementType<Object>> anyClass;
   private final SeenForms seen;
   private final DefaultMembers defaults;
 
@@ -50,37 +48,30 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
       Function<Times.Format, MappedCodec<E>> codecs,
       @Nullable ElementType<E> legacy,
       @Nullable ElementType<E> marked,
-      Supplier<ElementType<Object>> anyClass,
       DefaultMembers defaults) {
     this.type = type;
     this.codecs = codecs;
     this.codec = codecs.apply(Times.Format.CURRENT);
     this.legacy = legacy;
     this.marked = marked;
-    this.anyClass = anyClass;
     this.seen = SEEN.get(type);
     this.defaults = defaults;
   }
 
   static <E> ElementType<E> ofDefaultMapper(
-      Class<E> type,
-      Function<Times.Format, MappedCodec<E>> codecs,
-      Supplier<ElementType<Object>> anyClass) {
+      Class<E> type, Function<Times.Format, MappedCodec<E>> codecs) {
     return new MappedType<>(
         type,
         codecs,
         codecs.apply(Times.Format.LEGACY),
         codecs.apply(Times.Format.MARKED),
-        anyClass,
         DEFAULTS.get(type));
   }
 
   /** A user's mapper has one form of times, and its own defaults. */
   static <E> ElementType<E> ofOwnMapper(
-      Class<?> type,
-      Function<Times.Format, MappedCodec<E>> codecs,
-      Supplier<ElementType<Object>> anyClass) {
-    return new MappedType<>(type, codecs, null, null, anyClass, new DefaultMembers());
+      Class<?> type, Function<Times.Format, MappedCodec<E>> codecs) {
+    return new MappedType<>(type, codecs, null, null, new DefaultMembers());
   }
 
   @Override
@@ -89,8 +80,8 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
   }
 
   @Override
-  public Element encodePart(Object part) {
-    return anyClass.get().encode(part);
+  public Element encodePart(String path, Object part) {
+    return codec.encodePart(path, part);
   }
 
   @Override

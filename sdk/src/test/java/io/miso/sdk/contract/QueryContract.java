@@ -4,6 +4,7 @@ import static io.miso.sdk.Filter.field;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.miso.sdk.Documents;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Filter;
@@ -85,6 +86,25 @@ interface QueryContract {
         .containsExactly("t4", "t3", "t2", "t1");
     assertThat(indexed.matches()).isEqualTo(scanned.matches());
     assertThat(indexed.examined()).isEqualTo(4);
+  }
+
+  @Test
+  default void filterAndWriteToAPath_useTheFormatOfTheField() {
+    record Task(@JsonFormat(pattern = "yyyy-MM-dd") LocalDate day) {}
+    ElementType<Task> type = JacksonElements.of(Task.class);
+    LocalDate day = LocalDate.of(2027, 3, 1);
+    pair().here().statefulObject("whole").getDocument("task", type).set(new Task(day));
+    pair().here().statefulObject("path").getDocument("task", type).set(new Task(day.minusDays(9)));
+    pair().here().statefulObject("path").getDocument("task", type).set("/day", day.plusDays(1));
+
+    assertThat(pair()
+            .here()
+            .documents("task", type)
+            .where(field("/day").atLeast(day))
+            .orderBy("/day")
+            .list())
+        .extracting(Match::objectId)
+        .containsExactly("whole", "path");
   }
 
   @Test

@@ -79,7 +79,7 @@ record BoundDocument<T>(Place place, ElementType<T> type)
 
   @Override
   public CompletionStage<@Nullable Void> setAsync(String path, @Nullable Object part) {
-    return place.apply(Patches.one("set", path, plain(part)));
+    return place.apply(Patches.one("set", path, plain(path, part)));
   }
 
   @Override
@@ -110,7 +110,7 @@ record BoundDocument<T>(Place place, ElementType<T> type)
 
   @Override
   public CompletionStage<@Nullable Void> appendAsync(String path, @Nullable Object part) {
-    return place.apply(Patches.one("append", path, plain(part)));
+    return place.apply(Patches.one("append", path, plain(path, part)));
   }
 
   @Override
@@ -121,11 +121,12 @@ record BoundDocument<T>(Place place, ElementType<T> type)
   @Override
   public CompletionStage<@Nullable Void> insertAsync(
       String path, int index, @Nullable Object part) {
-    return place.apply(Patches.one("insert", Patches.checked(path) + "/" + index, plain(part)));
+    return place.apply(
+        Patches.one("insert", Patches.checked(path) + "/" + index, plain(path, part)));
   }
 
-  private @Nullable Object plain(@Nullable Object part) {
-    return part == null ? null : PartEncoder.plain(type, part);
+  private @Nullable Object plain(String path, @Nullable Object part) {
+    return part == null ? null : PartEncoder.plain(type, Patches.checked(path), part);
   }
 
   @Override

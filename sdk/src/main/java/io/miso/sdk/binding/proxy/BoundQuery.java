@@ -52,7 +52,7 @@ final class BoundQuery<T> implements Documents<T> {
 
   @Override
   public Query<T> where(Filter filter) {
-    Filter encoded = filter.encoded(value -> PartEncoder.plain(type, value));
+    Filter encoded = filter.encoded((path, value) -> PartEncoder.plain(type, path, value));
     return with(spec.idPrefix(), spec.filter().and(encoded), spec.order());
   }
 

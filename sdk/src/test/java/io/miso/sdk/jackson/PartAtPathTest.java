@@ -1,0 +1,69 @@
+package io.miso.sdk.jackson;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import com.fasterxml.jackson.annotation.JsonTypeName;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import io.miso.sdk.Element;
+import io.miso.sdk.binding.PartEncoder;
+import io.miso.sdk.jackson.RecordsOfEitherJacksonTest.Jackson;
+import java.time.LocalDate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class PartAtPathTest {
+  private static final LocalDate DAY = LocalDate.of(2027, 3, 1);
+
+  record Step(
+      @JsonProperty("a/b") @JsonFormat(pattern = "dd.MM.yyyy")
+      LocalDate day) {}
+
+  @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
+  @JsonTypeName("note")
+  record Note(String text) {}
+
+  record Plan(
+      LocalDate plain,
+      @JsonFormat(pattern = "dd.MM.yyyy") List<LocalDate> days,
+      Map<String, List<Step>> steps,
+      Optional<Step> next,
+      Note note,
+
+      @JsonSerialize(using = ToStringSerializer.class)
+      @tools.jackson.databind.annotation.JsonSerialize(
+          using = tools.jackson.databind.ser.std.ToStringSerializer.class)
+      long id) {}
+
+  private static Element encode(Jackson jackson, String path, Object part) {
+    return ((PartEncoder<Plan>) jackson.of(Plan.class)).encodePart(path, part);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void part_getsTheFormOfItsField(Jackson jackson) {
+    assertThat(List.of("/days", "/days/0", "/steps/x/2/a~1b", "/next/a~1b"))
+        .extracting(path -> encode(jackson, path, DAY))
+        .containsOnly(Element.of("01.03.2027"));
+    assertThat(encode(jackson, "/days", List.of(DAY)))
+        .isEqualTo(Element.ofArray(List.of("01.03.2027")));
+    assertThat(encode(jackson, "/id", 7L)).isEqualTo(Element.of("7"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void otherParts_keepTheFormOfTheirClass(Jackson jackson) {
+    assertThat(List.of("/plain", "/unknown", "/plain/0", "/id", "/id/x", "", "no pointer"))
+        .extracting(path -> encode(jackson, path, DAY))
+        .containsOnly(Element.ofArray(List.of(2027, 3, 1)));
+    assertThat(encode(jackson, "/days/0", "text")).isEqualTo(Element.of("text"));
+    assertThat(encode(jackson, "/note", new Note("a")))
+        .isEqualTo(Element.ofObject(Map.of("kind", "note", "text", "a")));
+  }
+}
