@@ -108,11 +108,12 @@ public final class Filter {
   /**
    * Returns this filter with its values in the forms of {@link Element.Array#items}.
    *
-   * @param encoder converts each value that is not null, given the path of its field
+   * @param encoder converts each value that is not null, given the path of its field. A prefix is no whole value, so it stays.
    */
   public Filter encoded(BiFunction<String, Object, Object> encoder) {
     List<@Nullable Object> values = new ArrayList<>();
-    operands.forEach(value -> values.add(value == null ? null : encoder.apply(path, value)));
+    operands.forEach(value ->
+        values.add(value == null || kind == Kind.PREFIX ? value : encoder.apply(path, value)));
     return new Filter(
         kind,
         path,

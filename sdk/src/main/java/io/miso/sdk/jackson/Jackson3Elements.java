@@ -4,6 +4,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.binding.PlainValues;
 import java.lang.reflect.Type;
+import java.time.DateTimeException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -167,6 +168,8 @@ public final class Jackson3Elements {
         return Plain.element(PLAIN.readValue(tokens.asParser(), Object.class));
       } catch (JacksonException e) {
         throw Plain.invalid(path(e), "Jackson cannot serialize it: " + e.getOriginalMessage(), e);
+      } catch (DateTimeException e) { // Jackson 3 wraps it only within a record
+        throw Plain.invalid("", "Jackson cannot serialize it: " + e.getMessage(), e);
       }
     }
 

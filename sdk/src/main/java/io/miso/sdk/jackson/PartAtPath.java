@@ -10,7 +10,6 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
 import com.fasterxml.jackson.databind.ser.PropertyWriter;
-import com.fasterxml.jackson.databind.util.ClassUtil;
 import java.io.IOException;
 import java.util.Iterator;
 import org.jspecify.annotations.Nullable;
@@ -21,13 +20,21 @@ record PartAtPath(JavaType document, JsonPointer path, Object part) implements J
   @Override
   public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
     BeanPropertyWriter field = field(provider);
-    JsonSerializer<Object> declared = field == null ? null : declaredBy(field, provider);
-    if (declared == null) {
-      provider
-          .findTypedValueSerializer(part.getClass(), true, null)
-          .serialize(part, json, provider);
+    if (field != null && hasOwnSerializer(field, provider)) {
+      Object value = Plain.asInstanceOf(field.getType().getRawClass(), part);
+      if (value != null) {
+        field.getSerializer().serialize(value, json, provider);
+        return;
+      }
+    }
+    boolean hasFormat = field != null && field.getAnnotation(JsonFormat.class) != null;
+    JsonSerializer<Object> serializer =
+        provider.findValueSerializer(part.getClass(), hasFormat ? field : null);
+    TypeSerializer id = provider.findTypeSerializer(provider.constructType(part.getClass()));
+    if (id == null) {
+      serializer.serialize(part, json, provider);
     } else {
-      declared.serialize(part, json, provider);
+      serializer.serializeWithType(part, json, provider, id);
     }
   }
 
@@ -58,19 +65,6 @@ record PartAtPath(JavaType document, JsonPointer path, Object part) implements J
       type = field.getType();
     }
     return field;
-  }
-
-  private @Nullable JsonSerializer<Object> declaredBy(
-      BeanPropertyWriter field, SerializerProvider provider) throws IOException {
-    if (hasOwnSerializer(field, provider)) {
-      Class<?> type = field.getType().getRawClass();
-      return (type.isPrimitive() ? ClassUtil.wrapperType(type) : type).isInstance(part)
-          ? field.getSerializer()
-          : null;
-    }
-    return field.getAnnotation(JsonFormat.class) == null
-        ? null
-        : provider.findValueSerializer(part.getClass(), field);
   }
 
   private static boolean hasOwnSerializer(BeanPropertyWriter field, SerializerProvider provider) {

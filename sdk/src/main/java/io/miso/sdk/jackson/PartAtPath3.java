@@ -12,7 +12,6 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 import tools.jackson.databind.ser.BeanPropertyWriter;
 import tools.jackson.databind.ser.PropertyWriter;
-import tools.jackson.databind.util.ClassUtil;
 
 /** {@link PartAtPath} for Jackson 3. */
 record PartAtPath3(JavaType document, JsonPointer path, Object part)
@@ -21,11 +20,21 @@ record PartAtPath3(JavaType document, JsonPointer path, Object part)
   @Override
   public void serialize(JsonGenerator json, SerializationContext context) {
     BeanPropertyWriter field = field(context);
-    ValueSerializer<Object> declared = field == null ? null : declaredBy(field, context);
-    if (declared == null) {
-      context.findTypedValueSerializer(part.getClass(), true).serialize(part, json, context);
+    if (field != null && hasOwnSerializer(field, context)) {
+      Object value = Plain.asInstanceOf(field.getType().getRawClass(), part);
+      if (value != null) {
+        field.getSerializer().serialize(value, json, context);
+        return;
+      }
+    }
+    boolean hasFormat = field != null && field.getAnnotation(JsonFormat.class) != null;
+    ValueSerializer<Object> serializer =
+        context.findPrimaryPropertySerializer(part.getClass(), hasFormat ? field : null);
+    TypeSerializer id = context.findTypeSerializer(context.constructType(part.getClass()));
+    if (id == null) {
+      serializer.serialize(part, json, context);
     } else {
-      declared.serialize(part, json, context);
+      serializer.serializeWithType(part, json, context, id);
     }
   }
 
@@ -56,19 +65,6 @@ record PartAtPath3(JavaType document, JsonPointer path, Object part)
       type = field.getType();
     }
     return field;
-  }
-
-  private @Nullable ValueSerializer<Object> declaredBy(
-      BeanPropertyWriter field, SerializationContext context) {
-    if (hasOwnSerializer(field, context)) {
-      Class<?> type = field.getType().getRawClass();
-      return (type.isPrimitive() ? ClassUtil.wrapperType(type) : type).isInstance(part)
-          ? field.getSerializer()
-          : null;
-    }
-    return field.getAnnotation(JsonFormat.class) == null
-        ? null
-        : context.findPrimaryPropertySerializer(part.getClass(), field);
   }
 
   private static boolean hasOwnSerializer(BeanPropertyWriter field, SerializationContext context) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import io.miso.sdk.Element;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.PlainValues;
+import java.lang.invoke.MethodType;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -100,6 +101,15 @@ final class Plain {
     } catch (Fault fault) {
       throw fault.inside(part instanceof Integer index ? part(null, index) : "." + part);
     }
+  }
+
+  /** Returns a value as an instance of a field's class, or null if it is none. As in an assignment, an int widens to a long. */
+  static @Nullable Object asInstanceOf(Class<?> declared, Object value) {
+    Class<?> boxed = MethodType.methodType(declared).wrap().returnType();
+    if (boxed == Long.class && value instanceof Integer small) {
+      return small.longValue();
+    }
+    return boxed.isInstance(value) ? value : null;
   }
 
   /** Returns the path segment for a member name or an index. */

@@ -1,6 +1,7 @@
 package io.miso.sdk.jackson;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -9,12 +10,16 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import io.miso.sdk.Element;
+import io.miso.sdk.Filter;
+import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.jackson.RecordsOfEitherJacksonTest.Jackson;
 import java.time.LocalDate;
+import java.time.LocalTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -36,6 +41,9 @@ final class PartAtPathTest {
       Optional<Step> next,
       Note note,
 
+      @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
+      List<Note> notes,
+
       @JsonSerialize(using = ToStringSerializer.class)
       @tools.jackson.databind.annotation.JsonSerialize(
           using = tools.jackson.databind.ser.std.ToStringSerializer.class)
@@ -53,7 +61,10 @@ final class PartAtPathTest {
         .containsOnly(Element.of("01.03.2027"));
     assertThat(encode(jackson, "/days", List.of(DAY)))
         .isEqualTo(Element.ofArray(List.of("01.03.2027")));
-    assertThat(encode(jackson, "/id", 7L)).isEqualTo(Element.of("7"));
+    assertThat(List.of(encode(jackson, "/id", 7L), encode(jackson, "/id", 7)))
+        .containsOnly(Element.of("7"));
+    assertThatThrownBy(() -> encode(jackson, "/days", LocalTime.NOON))
+        .isInstanceOf(MisoException.InvalidRequest.class);
   }
 
   @ParameterizedTest
@@ -63,7 +74,17 @@ final class PartAtPathTest {
         .extracting(path -> encode(jackson, path, DAY))
         .containsOnly(Element.ofArray(List.of(2027, 3, 1)));
     assertThat(encode(jackson, "/days/0", "text")).isEqualTo(Element.of("text"));
-    assertThat(encode(jackson, "/note", new Note("a")))
-        .isEqualTo(Element.ofObject(Map.of("kind", "note", "text", "a")));
+    assertThat(List.of("/note", "/notes"))
+        .extracting(path -> encode(jackson, path, new Note("a")))
+        .containsOnly(Element.ofObject(Map.of("kind", "note", "text", "a")));
+  }
+
+  @Test
+  void prefix_isNotEncoded() {
+    Filter both = Filter.field("/a").startsWith("x").and(Filter.field("/b").is("x"));
+
+    assertThat(both.encoded((path, value) -> path + value).parts())
+        .extracting(test -> test.operands().get(0).toString())
+        .containsExactly("x", "/bx");
   }
 }
