@@ -14,6 +14,7 @@ import io.miso.node.replication.exchange.Batches;
 import io.miso.node.replication.exchange.Frames;
 import io.miso.node.replication.exchange.HeldCopies;
 import io.miso.node.replication.log.LogRecord;
+import io.miso.node.replication.outbox.DueStates;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +57,17 @@ final class FetchReplyCoreTest {
 
     assertThat(names(reply)).containsExactly("a");
     assertThat(reply.left()).containsExactly(B);
+  }
+
+  @Test
+  void reply_leavesAHeavyStateToTheOutbox() {
+    PNCounter heavy = PNCounter.empty();
+    for (int i = 1; heavy.weight() <= DueStates.DIRECT_BYTES; i++) {
+      heavy = heavy.add(new ReplicaId(i, i, 1), 1).state();
+    }
+    copies.put(A, heavy, true);
+
+    assertThat(reply("a", ROOMY).left()).containsExactly(A);
   }
 
   @Test
