@@ -55,8 +55,8 @@ record SetOrder(@Nullable Function<SetOrder, ElementType<Object>> codecs, List<S
     try {
       return sorted(set, codecs);
     } catch (MisoException.InvalidRequest noKeys) {
-      return items; // if the set itself is invalid, its serialization reports that with the whole
-      // path
+      // If the set itself is invalid, its serialization reports that with the whole path.
+      return items;
     }
   }
 
