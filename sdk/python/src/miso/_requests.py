@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Protocol
 
 from . import _conditions as conditions
-from ._core.calls import Question
+from ._core.calls import Crdt, Question
 from ._core.rules import refused, unexpected
 from ._durations import Duration, seconds_of
 from ._places import TYPES, Ask, Outcome, Planned, expanded, kind_of
@@ -208,6 +208,10 @@ class Gathering:
         """Queues an operation before all others."""
         self._require_open()
         self._asks.insert(0, ask)
+
+    def writes(self, crdt: Crdt) -> bool:
+        """Returns whether a queued operation writes the CRDT, or any field of it."""
+        return any(ask.crdt == crdt and ask.is_write for ask in self._asks)
 
     def deliver(self, reporting: Reporting) -> None:
         """Makes the batch request a delivery report."""

@@ -277,8 +277,14 @@ class BatchCrdts(_ObjectCrdts):
 
         The value of a set, MVRegister, list or log is a list of its elements, and that of a map or
         sorted set is a dict. Without a primary, two nodes can both pass this condition.
+
+        With an element type, a record or a time also matches if it is stored in another form, for
+        example by another version of its class. The batch reads the value first to find that form,
+        unless one of its earlier operations writes the CRDT, or the map that contains it.
         """
-        self._batch.add(conditions.equal(self._own("crdt", crdt._place), crdt._of, value))
+        place = self._own("crdt", crdt._place)
+        is_written = self._batch.writes(place.crdt)
+        self._batch.add(conditions.equal(place, crdt._of, value, is_written=is_written))
         return self
 
     def require_unchanged(self, crdt: Conditional, version: str) -> Self:
