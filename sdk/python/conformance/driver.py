@@ -58,6 +58,7 @@ DOCUMENT_VERBS: dict[str, Callable[[Any, Any], Any]] = {
     "get": lambda document, path: document.get_at(path),
     "assign": lambda document, value: document.set(value),
     "set": lambda document, given: document.set_at(*given),
+    "setDefaultAt": lambda document, given: document.set_default_at(*given),
     "append": lambda document, given: document.append(*given),
     "insert": lambda document, given: document.insert(*given),
     "increment": lambda document, given: document.increment(*given),

@@ -166,6 +166,22 @@ def test_an_update_that_always_loses_gives_up(node: miso.Miso) -> None:
     assert document.value() == {"n": 100}
 
 
+def test_a_default_is_written_only_where_nothing_is(node: miso.Miso) -> None:
+    shop = node.stateful_object()
+    document = shop.document("state")
+    with pytest.raises(miso.InvalidRequest):
+        document.set_default_at("/n", 0)
+    document.set({"n": 1})
+    document.set_default_at("/n", 0)
+    document.set_default_at("/default", Alarm("hot", AT))
+    document.set_at("/assigned", Alarm("hot", AT))
+    with shop.batch() as batch:
+        batch.document("state").set_default_at("/n", 0)
+        batch.document("state").set_default_at("/m", 2)
+    alarm = document.get_at("/assigned")
+    assert document.value() == {"n": 1, "m": 2, "default": alarm, "assigned": alarm}
+
+
 def test_paths_are_edited_in_a_batch_that_a_watch_sees_as_one_change(node: miso.Miso) -> None:
     shop = node.stateful_object()
     document, before = shop.document("state"), {"n": 1, "tags": ["b"], "old": True}

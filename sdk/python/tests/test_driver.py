@@ -80,6 +80,14 @@ def test_deliveries(driver: Driver) -> None:
     assert report == {"enough": False, **nobody}
 
 
+def test_defaults_at_paths(driver: Driver) -> None:
+    state = {"object": "o", "type": "Document", "name": "state"}
+    driver.ask(do="assign", value={"n": 1}, **state)
+    for path in ("/n", "/m"):
+        assert driver.ask(do="setDefaultAt", value=[path, 0], **state) is None
+    assert driver.ask(do="read", **state) == {"n": 1, "m": 0}
+
+
 def test_batches(driver: Driver) -> None:
     add = {"type": "PNCounter", "name": "sum", "do": "add", "value": 2}
     read = {"type": "ORSet", "name": "tags", "do": "read"}

@@ -117,6 +117,9 @@ class BatchDocument(_Gathered):
     def set_at(self, path: str, part: Any) -> Outcome[None]:
         return self._gathering.add(patches.edit(self._place, "set", path, part))
 
+    def set_default_at(self, path: str, part: Any) -> Outcome[None]:
+        return self._gathering.add(patches.edit(self._place, "default", path, part))
+
     def remove(self, path: str) -> Outcome[None]:
         return self._gathering.add(patches.edit(self._place, "unset", path, None))
 

@@ -67,6 +67,13 @@ class Document[T](_Typed[T, T | None]):
         """Creates or replaces a field, or replaces an element of a list."""
         await self._way.ask(patches.edit(self._place, "set", path, part))
 
+    async def set_default_at(self, path: str, part: Any) -> None:
+        """Writes a part if this node has nothing at the path.
+
+        The part loses against every concurrent assignment, even an earlier one.
+        """
+        await self._way.ask(patches.edit(self._place, "default", path, part))
+
     async def remove(self, path: str) -> None:
         """Removes a field or an element of a list, if it exists."""
         await self._way.ask(patches.edit(self._place, "unset", path, None))
