@@ -549,6 +549,49 @@ def test_a_key_that_is_also_stored_with_a_dropped_null_keeps_its_values(node: mi
     assert keys.size() == 0
 
 
+class Level(Enum):
+    LOW = 3
+    MEDIUM = 2
+    HIGH = 1
+
+
+@dataclass(frozen=True)
+class Alert:
+    levels: frozenset[Level]
+
+
+class AlertModel(pydantic.BaseModel, use_enum_values=True):
+    levels: set[Level]
+
+
+@pytest.mark.parametrize("of", [Alert, AlertModel])
+def test_an_unread_set_of_enum_members_is_found_in_the_order_of_java(
+    node: miso.Miso, of: Any
+) -> None:
+    shop, value = node.stateful_object(), of(levels=frozenset(Level))
+    assert_found(shop, of, value, {"levels": ["LOW", "MEDIUM", "HIGH"]})
+    shop.or_set("set", of).add(value)
+    assert shop.or_set("set").value() == [{"levels": ["HIGH", "LOW", "MEDIUM"]}]
+
+
+def test_a_set_of_records_is_found_in_the_order_of_their_enum_sets(node: miso.Miso) -> None:
+    value = {Alert(frozenset({Level.MEDIUM, Level.HIGH})), Alert(frozenset({Level.LOW}))}
+    stored = [{"levels": ["LOW"]}, {"levels": ["MEDIUM", "HIGH"]}]
+    assert_found(node.stateful_object(), dict[str, set[Alert]], {"all": value}, {"all": stored})
+
+
+@pytest.mark.parametrize(
+    ("of", "value"),
+    [
+        (set[Level], {Level.LOW, Level.MEDIUM}),
+        (list[Level], [Level.HIGH, Level.LOW]),
+        (set[Level] | list[Level], {Level.HIGH, Level.LOW}),
+    ],
+)
+def test_the_order_of_java_is_tried_only_if_it_is_another_form(of: Any, value: Any) -> None:
+    assert element_type(of)._forms(element_type(of).encode(value)) is None
+
+
 def test_a_min_register_gets_no_dropped_null(node: miso.Miso) -> None:
     shop = node.stateful_object()
     # The unknown member sorts before the known ones, and after a null author.

@@ -13,7 +13,7 @@ from typing import Annotated, Any, Literal, NamedTuple, Union
 
 from ._comparison import identity, order
 from ._numpy import native
-from ._scalars import SCALARS, ListParts, SetParts, SparseMembers, TupleParts
+from ._scalars import SCALARS, EnumName, ListParts, SetParts, SparseMembers, TupleParts
 
 KINDS: dict[type, str] = {
     str: "a str",
@@ -254,8 +254,17 @@ def _enum(of: type[Enum]) -> tuple[_Converter, _Converter]:
             return of[plain]
         raise Mismatch(f"{plain!r:.40} is not a member of {of.__name__}")
 
+    names: dict[str, EnumName] = {}
+    for position, member in enumerate(of):
+        names[member.name] = EnumName(member.name)
+        names[member.name].position = position
+
+    def encode(value: Any) -> str:
+        name: str = given(value).name
+        return names.get(name, name)  # _missing_ can create a member that is not declared
+
     given = _only(of, f"a {of.__name__}")
-    return (lambda value: given(value).name), decode
+    return encode, decode
 
 
 def _flag(of: type[Flag]) -> tuple[_Converter, _Converter]:

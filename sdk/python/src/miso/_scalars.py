@@ -28,6 +28,15 @@ class TimeText(str):
     __slots__ = ()
 
 
+class EnumName(str):
+    """An encoded member of an enum."""
+
+    __slots__ = ("position",)
+
+    #: In the order of declaration.
+    position: int
+
+
 class ListParts(list[Any]):
     """An encoded list of a declared type, as distinct from a local date that was read untyped."""
 

@@ -8,9 +8,16 @@ from copy import deepcopy
 from itertools import chain, combinations, product
 from typing import Any
 
-from ._comparison import identity
+from ._comparison import identity, order
 from ._numpy import native
-from ._scalars import SparseMembers, as_older_java, as_older_typescript, read_datetime
+from ._scalars import (
+    EnumName,
+    SetParts,
+    SparseMembers,
+    as_older_java,
+    as_older_typescript,
+    read_datetime,
+)
 
 #: The bits of ``Operation.variants`` in the session protocol, followed by ``more_variants``.
 OPTIONAL, SECONDS, MILLISECONDS, ANY_OFFSET, NULL, DROPPED = 1, 2, 4, 8, 16, 32
@@ -111,7 +118,7 @@ class Forms:
         #: The null members of the root that the current form lacks.
         self.dropped = dropped
         self._is_same = is_same
-        #: The other forms from which this value was decoded.
+        #: The other forms from which this value was decoded, and the one with Java's enum order.
         self.read = read
         bits = [part.bits for part in root.flat()]
         #: As ``Operation.variants``; empty if all forms are known.
@@ -123,7 +130,7 @@ class Forms:
         return self.root.assemble(self.dropped)
 
     def known(self) -> list[Any]:
-        """Returns the current form, and then those that were read."""
+        """Returns the current form, and then those of :attr:`read`."""
         return [self.current(), *self.read]
 
     def is_single_without_nulls(self) -> bool:
@@ -172,6 +179,18 @@ class Forms:
         sizes = range(2 if len(groups) > _MAX_COMBINED else len(groups))
         subsets = [set(chain(*some)) for size in sizes for some in combinations(groups, size)]
         return [*subsets, set(optional), {part for part in optional if part.value is None}]
+
+
+def in_declaration_order(plain: Any) -> Any:
+    """Returns a copy in which sets of enum members have the order in which Java stores them."""
+    if isinstance(plain, dict):
+        return {name: in_declaration_order(member) for name, member in plain.items()}
+    if not isinstance(plain, (list, tuple)):
+        return bytes(plain) if isinstance(plain, (bytearray, memoryview)) else plain
+    items = [in_declaration_order(item) for item in plain]
+    if isinstance(plain, SetParts):  # also a set of records, whose order depends on their sets
+        items.sort(key=lambda item: order(item.position if isinstance(item, EnumName) else item))
+    return items
 
 
 def distinct(forms: Iterable[Any]) -> list[Any]:

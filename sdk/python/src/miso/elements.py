@@ -16,9 +16,19 @@ from ._core.encoding import VARINTS
 from ._default_members import DefaultMembers, verified
 from ._numpy import native
 from ._readonly import ReadOnlyList
-from ._scalars import TimeText, as_older_java
+from ._scalars import EnumName, TimeText, as_older_java
 from ._seen_forms import SeenForms
-from ._variants import ANY_OFFSET, DROPPED, MILLISECONDS, NULL, OPTIONAL, SECONDS, Forms, Part
+from ._variants import (
+    ANY_OFFSET,
+    DROPPED,
+    MILLISECONDS,
+    NULL,
+    OPTIONAL,
+    SECONDS,
+    Forms,
+    Part,
+    in_declaration_order,
+)
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, WrongType
 
@@ -144,7 +154,13 @@ class _DerivedType(ElementType[Any]):
         dropped = self._defaults.add_dropped(root, is_same)
         for member in dropped:
             member.bits = OPTIONAL | DROPPED
-        forms = Forms(root, list(self._seen.of(key).values()), dropped, is_same)
+        others = self._seen.of(key)
+        if any(isinstance(part.value, EnumName) for part in root.flat()):
+            declared = in_declaration_order(plain)
+            # In a union, the other order may read as a list.
+            if identity(declared) != key and is_same(_copied(declared)):
+                others.setdefault(identity(declared), declared)
+        forms = Forms(root, list(others.values()), dropped, is_same)
         return forms if forms.variants or forms.read else None
 
     def _identities(self, plain: Plain) -> list[Hashable]:
