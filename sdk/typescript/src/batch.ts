@@ -11,6 +11,8 @@ import { type Direct, type Doing, type Reader, type Way, changes, operationOf } 
 interface Gathered {
   readonly operation: BatchOperation;
   readonly changes: boolean;
+  /** Unlike `changes`, false for a condition. An operation that waits for a lookup has a promise. */
+  isWrite: boolean | Promise<boolean>;
   readonly answered: (result: Result) => void;
   readonly failed: (error: unknown) => void;
 }
@@ -53,7 +55,7 @@ export class Gathering implements Way {
         }
       };
       const operation = { name, type, operation: operationOf(doing) };
-      this.gathered.push({ operation, changes: changes(doing), answered, failed: reject });
+      this.gathered.push({ operation, changes: changes(doing), isWrite: isWrite(doing), answered, failed: reject });
     });
     promise.catch(() => {}); // the batch itself tells
     return promise;
@@ -66,6 +68,7 @@ export class Gathering implements Way {
       return promise;
     }
     const placeholder = this.gathered.at(-1)!;
+    placeholder.isWrite = plan.then((doings) => doings.some(isWrite), () => false); // a failed plan fails the batch
     // The operations share one promise, which the first result settles.
     const planned = (doing: Doing): Gathered => ({
       ...placeholder,
@@ -83,6 +86,12 @@ export class Gathering implements Way {
 
   inBatch<T>(_objectId: string, gather: (batch: Way) => Promise<T>): Promise<T> {
     return gather(this);
+  }
+
+  /** Returns whether one of the operations so far writes a CRDT, or any field of it. */
+  async writes(name: string): Promise<boolean> {
+    const earlier = this.gathered.filter(({ operation }) => operation.name === name);
+    return (await Promise.all(earlier.map((each) => Promise.resolve(each.isWrite)))).includes(true);
   }
 
   /** Moves the last operation before all others. */
@@ -200,6 +209,10 @@ export class Gathering implements Way {
     const message = `${typeName(type)} '${name}': ${refusal.message}${isAtomic ? "; nothing of the batch was applied" : ""}`;
     return this.endings.refused({ ...refusal, message }, true);
   }
+}
+
+function isWrite(doing: Doing): boolean {
+  return changes(doing) && !(typeof doing === "object" && doing.$case === "condition");
 }
 
 function refusalOf({ kind }: Result): Refusal | undefined {

@@ -1,9 +1,9 @@
-import { type ElementType, toWire } from "./element";
-import { ConditionFailed, InvalidRequest } from "./errors";
-import type { BatchOperation, Condition, Value as WireValue } from "./generated/miso/session/v1/session";
+import type { ElementType } from "./element";
+import { ConditionFailed } from "./errors";
+import type { BatchOperation, Condition } from "./generated/miso/session/v1/session";
 import { requireName } from "./names";
 import type { Place } from "./place";
-import { dataType, typeName } from "./types";
+import { typeName } from "./types";
 
 /** The prefixes of the CRDTs that `once` and locks use. All SDKs and the HTTP API have the same ones. */
 export const PREFIXES = { once: "miso:once:", lock: "miso:lock:", fence: "miso:fence:" } as const;
@@ -35,24 +35,6 @@ export const IS_ABSENT: Test = { $case: "absent", value: true };
 
 export function hasVersion(version: string): Test {
   return { $case: "version", value: requireName("version", version) };
-}
-
-export function isEqual(subject: Subject, value: unknown): Test {
-  return { $case: "equal", value: encodeWhole(subject, value) };
-}
-
-function encodeWhole({ place, type }: Subject, value: unknown): WireValue {
-  const form = dataType(place.type)?.form;
-  if (!type || form === "members") {
-    return toWire(value);
-  }
-  if (form === "single") {
-    return toWire(type.encode(value));
-  }
-  if (!Array.isArray(value)) {
-    throw new InvalidRequest("value", `value: must be an array of the elements of ${String(place)}`);
-  }
-  return toWire(value.map((element) => type.encode(element)));
 }
 
 /** Returns the error for the node's refusal of a condition. */

@@ -76,7 +76,7 @@ export class EvolvingType<E> implements ElementType<E> {
   /** A validator does not reveal its fields, so this records the names that it looks for in vain. */
   private absentMembers(root: Part, encoded: unknown): AbsentMember[] {
     const absent: AbsentMember[] = [];
-    if (this.validate && isContainer(root)) {
+    if (this.validate && isContainer(root.value)) {
       ifValid(() => this.validate?.(observed(root, encoded, absent)));
     }
     return absent;
@@ -106,7 +106,8 @@ function currentForm(encoded: Value): { current: WireValue; hasTimes: boolean } 
   return { current, hasTimes: times > 0 };
 }
 
-function isContainer({ value: { kind } }: Part): boolean {
+/** Returns true for an object or an array. */
+export function isContainer({ kind }: WireValue): boolean {
   return kind?.$case === "object" || kind?.$case === "array";
 }
 
@@ -115,7 +116,7 @@ function observed(owner: Part, encoded: unknown, absent: AbsentMember[]): unknow
   if (typeof encoded !== "object") {
     return encoded;
   }
-  if (!isContainer(owner)) {
+  if (!isContainer(owner.value)) {
     // A transform may change its input, so it must not get the caller's object.
     return types.isDate(encoded) ? new Date(encoded.getTime()) : fromWire(owner.value);
   }

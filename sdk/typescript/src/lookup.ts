@@ -1,8 +1,11 @@
-import { CrdtType, type Field, type Value as WireValue } from "./generated/miso/session/v1/session";
+import { CrdtType, type Field, type Read, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { elementsOf, flagOf, itemsOf } from "./reading";
 import type { CrdtRef } from "./types";
 import { type FormList, type Forms, distinct } from "./variants";
-import type { Direct } from "./way";
+import type { Direct, Reader } from "./way";
+
+/** Reads a CRDT or map field for a lookup; all of it if `what` is undefined. */
+export type Ask = <T>(what: Read["what"], read: Reader<T>) => Promise<T>;
 
 /** A field of a map, whose key is stored in one of these forms. */
 export interface Step {

@@ -6,7 +6,7 @@ import { extremumForm } from "./extremum";
 import { EvolvingType } from "./forms";
 import { CrdtType, type Expire, type Field, type Read, type Result, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
-import { type Step, resolvePath, storedForms } from "./lookup";
+import { type Ask, type Step, resolvePath, storedForms } from "./lookup";
 import { absent, countOf, elementsOf, requireDone, versionOf } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
@@ -181,7 +181,17 @@ export class Place {
 
   /** Queues a condition in this place's batch, which reports its failure. */
   require(test: () => Test): void {
-    void this.perform(test, (path, kind) => ({ $case: "condition", value: { path, kind } }), requireDone);
+    void this.perform(test, conditionAt, requireDone);
+  }
+
+  /** Like {@link require}, for a test that depends on what is stored here once the calls before the batch are sent. */
+  requireAfterLookup(test: (ask: Ask) => Promise<Test>): void {
+    const { way, root } = this;
+    const plan = way.direct.order.sent().then(async () => {
+      const path = await resolvePath(way.direct, root, this.path);
+      return [conditionAt(path, await test((what, read) => way.direct.send(root, { $case: "read", value: { path, what } }, read)))];
+    });
+    void way.performPlan(root, plan, requireDone);
   }
 
   /** @param read makes a value of what reading would answer */
@@ -302,3 +312,6 @@ export class Place {
   }
 }
 
+function conditionAt(path: Field[], kind: Test): Doing {
+  return { $case: "condition", value: { path, kind } };
+}

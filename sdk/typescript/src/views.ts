@@ -1,10 +1,11 @@
 import { Gathering } from "./batch";
 import type { EWFlag, GSet, LWWRegister, MVRegister } from "./collections";
-import { type Conditional, IS_ABSENT, PREFIXES, hasVersion, isEqual, unlessConditionFailed } from "./conditions";
+import { type Conditional, IS_ABSENT, PREFIXES, hasVersion, unlessConditionFailed } from "./conditions";
 import { type ORMap, ObjectCrdts } from "./crdts";
 import { Delivering, type DeliveryReport } from "./delivery";
 import type { Document } from "./document";
 import type { Value } from "./element";
+import { requireEqual } from "./equality";
 import { InvalidRequest } from "./errors";
 import { after } from "./expiry";
 import { CrdtType, type Expire } from "./generated/miso/session/v1/session";
@@ -159,14 +160,20 @@ export class Batch extends ObjectCrdts {
     return this;
   }
 
-  /** Requires that a CRDT or map field has a value. Without a primary, two nodes can both pass this condition. */
+  /**
+   * Requires that a CRDT or map field has a value. Without a primary, two nodes can both pass this condition.
+   *
+   * With a validator or `elements.date`, a record or a time also matches if it is stored in another form, for example by another
+   * version of its schema. The batch reads the value first to find that form, unless one of its earlier operations writes the CRDT,
+   * or the map that contains it.
+   */
   requireEqual<E>(register: LWWRegister<E> | Document<E>, value: E): this;
   requireEqual<E>(collection: GSet<E> | MVRegister<E> | List<E> | Log<E>, elements: readonly E[]): this;
   requireEqual(counter: Conditional<number>, value: number | bigint): this;
   requireEqual(flag: EWFlag, value: boolean): this;
   requireEqual<K>(crdt: SortedSet<K> | ORMap<K>, values: Readonly<Record<string, Value>>): this;
   requireEqual({ subject }: Conditional<unknown>, value: unknown): this {
-    this.queued("crdt", subject.place).require(() => isEqual(subject, value));
+    requireEqual(this.draft.gathering, { ...subject, place: this.queued("crdt", subject.place) }, value);
     return this;
   }
 
