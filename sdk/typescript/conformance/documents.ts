@@ -20,6 +20,8 @@ export function onDocument(document: Document<Value>, verb: string, value: Value
       return document.remove(value as string).then(done);
     case "set":
       return document.setAt(path, second).then(done);
+    case "setDefaultAt":
+      return document.setDefaultAt(path, second).then(done);
     case "append":
       return document.append(path, second).then(done);
     case "insert":

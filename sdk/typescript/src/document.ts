@@ -69,6 +69,11 @@ export class Document<T> extends Placed<T | undefined> {
     return this.place.apply(() => edit("set", path, partOf(part)));
   }
 
+  /** Writes a part if this node has nothing at the path. Like the fields of {@link setDefault}, it loses against every concurrent assignment. */
+  setDefaultAt(path: string, part: unknown): Promise<void> {
+    return this.place.apply(() => edit("default", path, partOf(part)));
+  }
+
   /** Removes a field or an element of an array, if it exists. */
   remove(path: string): Promise<void> {
     return this.place.apply(() => edit("unset", path, partOf(null)));

@@ -111,6 +111,19 @@ test("paths are edited in a batch, which a watch sees as one change", async () =
   await assert.rejects(object.batch((batch) => [batch.getDocument("state").update((d) => d)]), /cannot contain an update/);
 });
 
+test("a default at a path is written only where nothing is", async () => {
+  const object = await objectOf("defaults");
+  const document = object.getDocument("state");
+  await assert.rejects(document.setDefaultAt("/n", 0), { name: "InvalidRequest" });
+  await document.set({ n: 1, unset: null });
+  await Promise.all([document.setDefaultAt("/n", 0), document.setDefaultAt("/unset", 0), document.setDefaultAt("/none", null)]);
+  await object.batch((batch) => [batch.getDocument("state").setDefaultAt("/seen", { at: new Date(7) })]);
+  assert.deepEqual(await document.getValue(), { n: 1, unset: null, none: null, seen: { at: "1970-01-01T00:00:00.007000000Z" } });
+  for (const [path, part] of [["n", 1], ["/other", undefined], ["/no/such", 1]] as const) {
+    await assert.rejects(document.setDefaultAt(path, part), { name: "InvalidRequest" });
+  }
+});
+
 test("the search for tuples does not let a transform change the caller's value", () => {
   const schema = v.object({
     at: v.pipe(v.date(), v.transform((at) => new Date(at.setUTCHours(0, 0, 0, 0)))),
