@@ -157,9 +157,7 @@ public final class Jackson3Elements {
 
     @Override
     public Element encodePart(String path, Object part) {
-      return encode(
-          writer.forType(PartAtPath3.class),
-          new PartAtPath3(type, JsonPointer.compile(path.startsWith("/") ? path : ""), part));
+      return encode(writer.forType(PartAtPath3.class), new PartAtPath3(type, path, part));
     }
 
     private Element encode(ObjectWriter using, Object value) {

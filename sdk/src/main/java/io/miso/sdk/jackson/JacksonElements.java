@@ -2,7 +2,6 @@ package io.miso.sdk.jackson;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonStreamContext;
 import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -169,9 +168,7 @@ public final class JacksonElements {
 
     @Override
     public Element encodePart(String path, Object part) {
-      return encode(
-          writer.forType(PartAtPath.class),
-          new PartAtPath(type, JsonPointer.compile(path.startsWith("/") ? path : ""), part));
+      return encode(writer.forType(PartAtPath.class), new PartAtPath(type, path, part));
     }
 
     private Element encode(ObjectWriter using, Object value) {

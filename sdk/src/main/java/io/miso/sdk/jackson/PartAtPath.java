@@ -2,34 +2,32 @@ package io.miso.sdk.jackson;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonPointer;
+import com.fasterxml.jackson.databind.AnnotationIntrospector;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonSerializable;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.introspect.AnnotatedMember;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
 import com.fasterxml.jackson.databind.jsontype.TypeSerializer;
 import com.fasterxml.jackson.databind.ser.BeanPropertyWriter;
-import com.fasterxml.jackson.databind.ser.PropertyWriter;
+import com.fasterxml.jackson.databind.util.NameTransformer;
 import java.io.IOException;
-import java.util.Iterator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Makes Jackson 2 write a part of a document with the format or the serializer that its field declares. */
-record PartAtPath(JavaType document, JsonPointer path, Object part) implements JsonSerializable {
+record PartAtPath(JavaType document, String path, Object part) implements JsonSerializable {
 
   @Override
   public void serialize(JsonGenerator json, SerializerProvider provider) throws IOException {
-    BeanPropertyWriter field = field(provider);
-    if (field != null && hasOwnSerializer(field, provider)) {
-      Object value = Plain.asInstanceOf(field.getType().getRawClass(), part);
-      if (value != null) {
-        field.getSerializer().serialize(value, json, provider);
-        return;
-      }
+    DeclaredFields.Match<BeanPropertyWriter> match =
+        new Fields(provider).at(dereferenced(document), path);
+    if (match != null && isWrittenByOwnSerializer(match, json, provider)) {
+      return;
     }
-    boolean hasFormat = field != null && field.getAnnotation(JsonFormat.class) != null;
-    JsonSerializer<Object> serializer =
-        provider.findValueSerializer(part.getClass(), hasFormat ? field : null);
+    JsonSerializer<Object> serializer = provider.findValueSerializer(
+        part.getClass(), match != null && match.form().needsField() ? match.field() : null);
     TypeSerializer id = provider.findTypeSerializer(provider.constructType(part.getClass()));
     if (id == null) {
       serializer.serialize(part, json, provider);
@@ -44,41 +42,104 @@ record PartAtPath(JavaType document, JsonPointer path, Object part) implements J
     serialize(json, provider);
   }
 
-  /** Returns the last field on the path, or null if the classes do not declare the path. */
-  private @Nullable BeanPropertyWriter field(SerializerProvider provider) throws IOException {
-    BeanPropertyWriter field = null;
-    JavaType type = document;
-    for (JsonPointer rest = path; !rest.matches(); rest = rest.tail()) {
-      type = type.isReferenceType() ? type.getReferencedType() : type;
-      if (type.isContainerType()) {
-        type = type.getContentType();
-        continue;
-      }
-      if (field != null && hasOwnSerializer(field, provider)) {
-        return null;
-      }
-      field =
-          named(rest.getMatchingProperty(), provider.findValueSerializer(type).properties());
-      if (field == null) {
-        return null;
-      }
-      type = field.getType();
+  /** Writes the part if the field declares a serializer for its class. */
+  private boolean isWrittenByOwnSerializer(
+      DeclaredFields.Match<BeanPropertyWriter> match,
+      JsonGenerator json,
+      SerializerProvider provider)
+      throws IOException {
+    BeanPropertyWriter field = match.field();
+    DeclaredFields.Form form = match.form();
+    JavaType type = field.getType();
+    Object whole = form.hasOwnSerializer() ? Plain.asInstanceOf(type.getRawClass(), part) : null;
+    if (whole != null) {
+      field.getSerializer().serialize(whole, json, provider);
+      return true;
     }
-    return field;
+    Object item =
+        form.contentSerializer() != null && match.isItem(part) && type.getContentType() != null
+            ? Plain.asInstanceOf(type.getContentType().getRawClass(), part)
+            : null;
+    if (item != null) {
+      @SuppressWarnings("unchecked") // it was declared for this class
+      JsonSerializer<Object> serializer =
+          (JsonSerializer<Object>) provider.handleSecondaryContextualization(
+              provider.serializerInstance(field.getMember(), form.contentSerializer()), field);
+      serializer.serialize(item, json, provider);
+    }
+    return item != null;
   }
 
-  private static boolean hasOwnSerializer(BeanPropertyWriter field, SerializerProvider provider) {
-    return provider.getAnnotationIntrospector().findSerializer(field.getMember()) != null;
+  private static JavaType dereferenced(JavaType type) {
+    return type.isReferenceType() ? type.getReferencedType() : type;
   }
 
-  private static @Nullable BeanPropertyWriter named(
-      String name, Iterator<PropertyWriter> properties) {
-    while (properties.hasNext()) {
-      if (properties.next() instanceof BeanPropertyWriter field
-          && field.getName().equals(name)) {
-        return field;
-      }
+  private static final class Fields
+      extends DeclaredFields<JavaType, BeanPropertyWriter, IOException> {
+    private final SerializerProvider provider;
+    private final AnnotationIntrospector annotations;
+
+    Fields(SerializerProvider provider) {
+      this.provider = provider;
+      this.annotations = provider.getAnnotationIntrospector();
     }
-    return null;
+
+    @Override
+    boolean isAbstract(JavaType type) {
+      return type.isAbstract();
+    }
+
+    @Override
+    @Nullable
+    JavaType contentOf(JavaType type) {
+      return type.isContainerType() ? dereferenced(type.getContentType()) : null;
+    }
+
+    @Override
+    List<BeanPropertyWriter> fieldsOf(JavaType type) throws IOException {
+      return instances(
+          BeanPropertyWriter.class, provider.findValueSerializer(type).properties());
+    }
+
+    @Override
+    List<JavaType> subtypesOf(JavaType type, @Nullable BeanPropertyWriter holder) {
+      var declared = provider
+          .getConfig()
+          .getSubtypeResolver()
+          .collectAndResolveSubtypesByClass(
+              provider.getConfig(), holder == null ? null : holder.getMember(), type);
+      return subclasses(type.getRawClass(), declared.stream().map(NamedType::getType))
+          .map(provider::constructType)
+          .toList();
+    }
+
+    @Override
+    JavaType typeOf(BeanPropertyWriter field) {
+      return dereferenced(field.getType());
+    }
+
+    @Override
+    Form formOf(BeanPropertyWriter field) {
+      AnnotatedMember member = field.getMember();
+      return new Form(
+          field.getAnnotation(JsonFormat.class),
+          annotations.findSerializer(member),
+          annotations.findSerializationConverter(member),
+          annotations.findContentSerializer(member));
+    }
+
+    @Override
+    boolean isNamed(BeanPropertyWriter field, String name) {
+      return !field.isUnwrapping() && field.getName().equals(name);
+    }
+
+    @Override
+    @Nullable
+    String unwrappedName(BeanPropertyWriter field, String name) {
+      NameTransformer renaming = field.isUnwrapping()
+          ? annotations.findUnwrappingNameTransformer(field.getMember())
+          : null;
+      return renaming == null ? null : renaming.reverse(name);
+    }
   }
 }
