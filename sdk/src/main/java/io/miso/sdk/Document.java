@@ -55,7 +55,7 @@ public interface Document<T>
   /** Creates the document if this node does not have it. The fields lose against every concurrent assignment, even an earlier one. */
   void setDefault(T value);
 
-  /** Asynchronous version of {@link #setDefault}. */
+  /** Asynchronous version of {@link #setDefault(Object)}. */
   CompletionStage<@Nullable Void> setDefaultAsync(T value);
 
   /**
@@ -73,7 +73,7 @@ public interface Document<T>
   /** Asynchronous version of {@link #update(UnaryOperator)}. The function may run on a thread of the SDK, and must not block. */
   CompletionStage<Optional<T>> updateAsync(UnaryOperator<T> change);
 
-  /** Like {@link #update(UnaryOperator)}, but creates a missing document from an initial value, as {@link #setDefault} does. */
+  /** Like {@link #update(UnaryOperator)}, but creates a missing document from an initial value, as {@link #setDefault(Object)} does. */
   T update(T initial, UnaryOperator<T> change);
 
   /** Asynchronous version of {@link #update(Object, UnaryOperator)}. The function may run on a thread of the SDK, and must not block. */
@@ -84,6 +84,16 @@ public interface Document<T>
 
   /** Asynchronous version of {@link #set(String, Object)}. */
   CompletionStage<@Nullable Void> setAsync(String path, @Nullable Object part);
+
+  /** Creates a field if this node does not have it, not even as null. It loses against every concurrent assignment, even an earlier one. */
+  default void setDefault(String path, @Nullable Object part) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Asynchronous version of {@link #setDefault(String, Object)}. */
+  default CompletionStage<@Nullable Void> setDefaultAsync(String path, @Nullable Object part) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
 
   /** Removes a field or an element of an array, if it exists. */
   void remove(String path);

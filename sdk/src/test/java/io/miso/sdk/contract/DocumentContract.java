@@ -135,6 +135,18 @@ interface DocumentContract {
   }
 
   @Test
+  default void aDefaultAtAPath_fillsOnlyAMissingField() {
+    Document<Device> device = device(pair().objectHere());
+    device.set(NEW);
+    device.remove("/alarms");
+
+    device.setDefault("/alarms", List.of(HOT));
+    device.setDefault("/site", "graz");
+
+    assertThat(device.get()).contains(new Device("vienna", true, 0, List.of(HOT)));
+  }
+
+  @Test
   default void aBatch_writesPathsAtomically_andATtlCoversAnUpdate() {
     StatefulObject object = pair().objectHere();
     Batch batch = object.batch();

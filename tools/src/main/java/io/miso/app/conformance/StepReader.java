@@ -88,6 +88,7 @@ final class StepReader {
       "contains",
       "set",
       "setDefault",
+      "setDefaultAt",
       "increment",
       "insert",
       "update",

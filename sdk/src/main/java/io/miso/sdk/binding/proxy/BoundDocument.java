@@ -83,6 +83,16 @@ record BoundDocument<T>(Place place, ElementType<T> type)
   }
 
   @Override
+  public void setDefault(String path, @Nullable Object part) {
+    place.blocking().write(setDefaultAsync(path, part));
+  }
+
+  @Override
+  public CompletionStage<@Nullable Void> setDefaultAsync(String path, @Nullable Object part) {
+    return place.apply(Patches.one("default", path, plain(path, part)));
+  }
+
+  @Override
   public void remove(String path) {
     place.blocking().write(removeAsync(path));
   }

@@ -29,6 +29,7 @@ final class DocumentPerformer {
             .thenApply(Performer::value);
       case "assign" -> document.setAsync(element(deed.value()));
       case "setDefault" -> document.setDefaultAsync(element(deed.value()));
+      case "setDefaultAt" -> document.setDefaultAsync(path(deed), part(deed, 1));
       case "set" -> document.setAsync(path(deed), part(deed, 1));
       case "remove" -> document.removeAsync(String.valueOf(deed.value()));
       case "increment" ->
