@@ -108,6 +108,20 @@ def test_the_forms_of_a_set_match_in_any_order_and_count_once(node: miso.Miso) -
     assert holds(order, order.mv_register("mv", Item), [Item(1)])
 
 
+@dataclass(frozen=True)
+class Positive:
+    count: int
+
+    def __post_init__(self) -> None:
+        assert self.count > 0
+
+
+def test_a_stored_record_that_its_class_refuses_fails_the_condition(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    order.lww_register("r").assign({"count": 0})
+    assert not holds(order, order.lww_register("r", Positive), Positive(1))
+
+
 def test_the_forms_of_a_list_or_log_match_in_order(node: miso.Miso) -> None:
     order = node.stateful_object("order")
     for id in (1, 1, 2):

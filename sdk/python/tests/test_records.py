@@ -574,6 +574,19 @@ def test_an_unread_set_of_enum_members_is_found_in_the_order_of_java(
     assert shop.or_set("set").value() == [{"levels": ["HIGH", "LOW", "MEDIUM"]}]
 
 
+@dataclass(frozen=True)
+class NewerAlert:
+    levels: frozenset[Level]
+    at: datetime
+    muted: bool = False
+
+
+def test_the_order_of_java_is_found_together_with_other_differences(node: miso.Miso) -> None:
+    value = NewerAlert(frozenset(Level), datetime.fromtimestamp(10, UTC))
+    stored = {"levels": ["LOW", "MEDIUM", "HIGH"], "at": 10}
+    assert_found(node.stateful_object(), NewerAlert, value, stored)
+
+
 def test_a_set_of_records_is_found_in_the_order_of_their_enum_sets(node: miso.Miso) -> None:
     value = {Alert(frozenset({Level.MEDIUM, Level.HIGH})), Alert(frozenset({Level.LOW}))}
     stored = [{"levels": ["LOW"]}, {"levels": ["MEDIUM", "HIGH"]}]

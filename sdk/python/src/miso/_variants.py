@@ -118,7 +118,7 @@ class Forms:
         #: The null members of the root that the current form lacks.
         self.dropped = dropped
         self._is_same = is_same
-        #: The other forms from which this value was decoded, and the one with Java's enum order.
+        #: The other forms from which this value was decoded, and those with Java's enum order.
         self.read = read
         bits = [part.bits for part in root.flat()]
         #: As ``Operation.variants``; empty if all forms are known.

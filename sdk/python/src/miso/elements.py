@@ -145,6 +145,18 @@ class _DerivedType(ElementType[Any]):
         def is_same(form: Plain) -> bool:
             return identity(self._reread_guess(form)) == key
 
+        others = self._seen.of(key)
+        if any(isinstance(part.value, EnumName) for part in root.flat()):
+            declared = in_declaration_order(plain)
+            # In a union, the other order may read as a list.
+            if identity(declared) != key and is_same(_copied(declared)):
+                for form in self._described(Part(declared), [], is_same).likely():
+                    others.setdefault(identity(form), form)
+        forms = self._described(root, list(others.values()), is_same)
+        return forms if forms.variants or forms.read else None
+
+    def _described(self, root: Part, others: list[Any], is_same: Callable[[Plain], bool]) -> Forms:
+        """Marks the parts whose stored form may differ."""
         optional = self._defaults.optional(root, is_same)
         for member in optional:
             member.bits = OPTIONAL
@@ -154,14 +166,7 @@ class _DerivedType(ElementType[Any]):
         dropped = self._defaults.add_dropped(root, is_same)
         for member in dropped:
             member.bits = OPTIONAL | DROPPED
-        others = self._seen.of(key)
-        if any(isinstance(part.value, EnumName) for part in root.flat()):
-            declared = in_declaration_order(plain)
-            # In a union, the other order may read as a list.
-            if identity(declared) != key and is_same(_copied(declared)):
-                others.setdefault(identity(declared), declared)
-        forms = Forms(root, list(others.values()), dropped, is_same)
-        return forms if forms.variants or forms.read else None
+        return Forms(root, others, dropped, is_same)
 
     def _identities(self, plain: Plain) -> list[Hashable]:
         key = identity(plain)
@@ -174,11 +179,7 @@ class _DerivedType(ElementType[Any]):
             return None
 
     def _reread(self, plain: Plain) -> Plain:
-        try:
-            copied = _copied(plain)  # a class may change its arguments
-            return self._to_plain(self._from_plain(copied))
-        except (Mismatch, *DECODE_ERRORS):
-            return None
+        return self._reread_guess(_copied(plain))  # a class may change its arguments
 
     def _converted(self, plain: Plain) -> Any:
         try:
