@@ -83,12 +83,12 @@ public interface Batch extends ObjectCrdts {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** Requires a register to have a value, in the form that its element type encodes now. Without a primary, two nodes can both pass this condition. */
+  /** Requires a register to have a value, as its element type reads it. Without a primary, two nodes can both pass this condition. */
   default <E> Batch requireEqual(SingleValueRegister<E> register, E value) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
-  /** Requires a document to have a value, in the form that its type encodes now. Without a primary, two nodes can both pass this condition. */
+  /** Requires a document to have a value, as its type reads it. Without a primary, two nodes can both pass this condition. */
   default <T> Batch requireEqual(Document<T> document, T value) {
     throw new UnsupportedOperationException("not supported by this implementation");
   }

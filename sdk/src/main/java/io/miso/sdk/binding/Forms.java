@@ -17,9 +17,14 @@ import org.jspecify.annotations.Nullable;
  * @param known distinct forms: the current one, and then others, such as those that were read
  * @param variants how further forms differ from the {@link #searched} one
  * @param dropped null unless the current form lacks a member whose null the reader drops
+ * @param reordered the forms that have the items of a set in another order, for each such order
  */
 public record Forms(
-    List<Element> known, Variants variants, @Nullable DroppedNulls dropped) {
+    List<Element> known, Variants variants, @Nullable DroppedNulls dropped, List<Forms> reordered) {
+
+  public Forms(List<Element> known, Variants variants, @Nullable DroppedNulls dropped) {
+    this(known, variants, dropped, List.of());
+  }
 
   public static final int OPTIONAL = 1;
   public static final int SECONDS = 2;
@@ -85,7 +90,7 @@ public record Forms(
 
   /** Returns true if all other forms are variants of the current one, so that an addition can carry them. */
   public boolean isDescribed() {
-    return known.size() == 1 && dropped == null;
+    return known.size() == 1 && dropped == null && reordered.isEmpty();
   }
 
   /** Returns those variants that have this value, the current form first. */
@@ -104,7 +109,7 @@ public record Forms(
   }
 
   public boolean isSingle() {
-    return known.size() == 1 && variants.isEmpty();
+    return known.size() == 1 && variants.isEmpty() && reordered.isEmpty();
   }
 
   /** Returns the known forms and the likeliest variants. These have no dropped nulls, so a caller may store them. */
@@ -120,12 +125,12 @@ public record Forms(
         dropped == null ? Stream.of(part -> false) : Stream.of(this::isDropped, part -> false));
   }
 
-  /** Lazily appends the variants that lack each selection of parts to the known forms. */
+  /** Lazily appends to the known forms the variants that lack each selection of parts, and the reordered forms. */
   private Stream<Element> withVariants(Stream<Predicate<ElementPart>> selections) {
-    return variants.isEmpty()
-        ? known.stream()
-        : Stream.concat(known.stream(), selections.flatMap(this::variantsWithout))
-            .distinct();
+    Stream<Element> others = Stream.concat(
+        variants.isEmpty() ? Stream.empty() : selections.flatMap(this::variantsWithout),
+        reordered.stream().flatMap(Forms::guesses));
+    return Stream.concat(known.stream(), others).distinct();
   }
 
   private Stream<Element> variantsWithout(Predicate<ElementPart> selection) {

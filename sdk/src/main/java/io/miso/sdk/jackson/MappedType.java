@@ -10,11 +10,13 @@ import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.binding.TimeField;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The element type of a class that either version of Jackson maps. It knows the other forms of a value. */
@@ -140,9 +142,6 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     if (parts.stream().anyMatch(part -> Times.looksLikeUtc(part.value()))) {
       markTimes(value, encoding, parts, bits).ifPresent(known::add);
     }
-    if (legacy != null && hasReorderedSet(value, encoding, parts)) {
-      known.add(legacy.encode(value));
-    }
     List<Element> read = seen.of(encoding);
     if (!read.isEmpty()) {
       // The source needs no check, and would fail it if a field defaults to the current time.
@@ -152,7 +151,10 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     Forms forms = new Forms(
         known.size() == 1 ? known : known.stream().distinct().toList(),
         Forms.Variants.of(bits),
-        null);
+        null,
+        otherOrders(value, encoding, parts).stream()
+            .map(other -> withVariants(other, parts, bits))
+            .toList());
     Map<String, List<String>> declared =
         encoding instanceof Element.Json || encoding instanceof Element.Array
             ? propertiesOf(value)
@@ -164,11 +166,44 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
             .orElse(forms);
   }
 
-  /** Release 0.5 stored such a set in its iteration order. */
-  private boolean hasReorderedSet(E value, Element encoding, List<ElementPart> parts) {
-    return parts.stream()
-            .anyMatch(part -> part.value() instanceof List<?> items && items.size() > 1)
-        && !codec.encodeUnsorted(value).equals(encoding);
+  /** Release 0.5 stored each set in its iteration order, and Python sorts each one. */
+  private List<Element> otherOrders(E value, Element encoding, List<ElementPart> parts) {
+    List<List<?>> arrays = parts.stream()
+        .<List<?>>map(part -> part.value() instanceof List<?> items ? items : List.of())
+        .filter(items -> items.size() > 1)
+        .toList();
+    if (arrays.isEmpty()) {
+      return List.of();
+    }
+    try {
+      Element sorted = arrays.stream().allMatch(SortedForm::isSorted)
+          ? encoding
+          : SortedForm.of(encoding, codec.shapesOf(value));
+      return Stream.of(legacy == null ? encoding : codec.encodeUnsorted(value), sorted)
+          .filter(other -> !other.equals(encoding))
+          .distinct()
+          .toList();
+    } catch (RuntimeException unobservable) {
+      return List.of(); // as in propertiesOf, the call only misses these forms
+    }
+  }
+
+  /** Gives each part of a reordered element the bits that all equal parts at its path have. */
+  private static Forms withVariants(Element reordered, List<ElementPart> parts, int[] bits) {
+    Map<Key, Integer> shared = new HashMap<>();
+    parts.forEach(part -> shared.merge(Key.of(part), bits[part.index()], (a, b) -> a & b));
+    return new Forms(
+        List.of(reordered),
+        Forms.Variants.of(ElementPart.allOf(reordered).stream()
+            .mapToInt(part -> shared.getOrDefault(Key.of(part), 0))
+            .toArray()),
+        null);
+  }
+
+  private record Key(int depth, String path, @Nullable Object value) {
+    static Key of(ElementPart part) {
+      return new Key(part.depth(), part.path(), part.value());
+    }
   }
 
   private Map<String, List<String>> propertiesOf(E value) {
@@ -212,7 +247,8 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
         new Forms.DroppedNulls(
             ElementPart.assemble(completed, isKept, (part, text) -> text),
             part -> isAdded.test(searched.get(part.index())),
-            isSame));
+            isSame),
+        forms.reordered());
   }
 
   /** Sets the bits of the times. Returns a form of release 0.5 if the bits cannot describe it. */

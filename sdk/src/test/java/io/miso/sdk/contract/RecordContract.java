@@ -12,6 +12,7 @@ import io.miso.sdk.Delivery;
 import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.GSet;
+import io.miso.sdk.LWWRegister;
 import io.miso.sdk.MapValue;
 import io.miso.sdk.MaxRegister;
 import io.miso.sdk.MinRegister;
@@ -28,6 +29,7 @@ import io.miso.sdk.binding.TimeField;
 import io.miso.sdk.jackson.Jackson3Elements;
 import io.miso.sdk.jackson.JacksonElements;
 import java.io.IOException;
+import java.time.DayOfWeek;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -35,8 +37,10 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Date;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -183,6 +187,107 @@ interface RecordContract {
 
     raw.add(Element.ofObject(Map.of("tags", List.of("BB", "Aa"))));
     assertThat(typed.addIfAbsent(one)).as("the form of release 0.5").isFalse();
+  }
+
+  @Test
+  default void setInAnotherOrder_isFoundTogetherWithOtherDifferences() {
+    record Shift(Set<String> tags, Set<DayOfWeek> days, Instant at, int added) {}
+    ORSet<Element> raw = pair().objectHere().getORSet("shifts", ElementType.ELEMENT);
+    ORSet<Shift> typed = pair().objectHere().getORSet("shifts", JacksonElements.of(Shift.class));
+    Shift shift = new Shift(
+        new HashSet<>(List.of("BB", "Aa")),
+        EnumSet.of(DayOfWeek.MONDAY, DayOfWeek.FRIDAY),
+        at(10),
+        0);
+    Map<String, Object> ofRelease05 =
+        Map.of("tags", List.of("BB", "Aa"), "days", List.of("MONDAY", "FRIDAY"), "at", 10);
+    Map<String, Object> ofPython = Map.of(
+        "tags", List.of("Aa", "BB"),
+        "days", List.of("FRIDAY", "MONDAY"),
+        "at", "1970-01-01T00:00:10.000000000Z");
+
+    for (Map<String, Object> stored : List.of(ofRelease05, ofPython)) {
+      raw.add(Element.ofObject(stored));
+      assertThat(typed.addIfAbsent(shift)).as("%s", stored).isFalse();
+      typed.remove(shift);
+      assertThat(raw.size()).isZero();
+    }
+  }
+
+  @Test
+  default void requireEqual_comparesRecordsAsTheirClassReadsThem() {
+    StatefulObject object = pair().objectHere();
+    ElementType<OldLine> older = JacksonElements.of(OldLine.class);
+    ElementType<NewLine> newer = Jackson3Elements.of(NewLine.class);
+    object.getLWWRegister("register", older).assign(new OldLine("x"));
+    object.getDocument("document", newer).set(new NewLine("x", 2));
+    object.getORMap("map").getLWWRegister("key", older).assign(new OldLine("x"));
+    object.getLWWRegister("time", ElementType.NUMBER).assign(10);
+    for (NewLine line : List.of(new NewLine("x", 1), new NewLine("x", 2), new NewLine("y", 1))) {
+      object.getORSet("set", newer).add(line);
+      object.getList("list", newer).pushBack(line);
+    }
+    OldLine x = new OldLine("x");
+    OldLine y = new OldLine("y");
+    LWWRegister<NewLine> register = object.getLWWRegister("register", newer);
+
+    object
+        .batch()
+        .requireEqual(register, new NewLine("x", 0))
+        .requireEqual(register, new NewLine("x", 0))
+        .requireEqual(object.getDocument("document", older), x)
+        .requireEqual(object.getORMap("map").getLWWRegister("key", newer), new NewLine("x", 0))
+        .requireEqual(object.getLWWRegister("time", TIME), at(10))
+        .requireEqual(object.getORSet("set", older), Set.of(y, x))
+        .requireEqual(object.getList("list", older), List.of(x, x, y))
+        .apply();
+    assertThat(List.of(
+            object.batch().requireEqual(register, new NewLine("x", 1)),
+            object.batch().requireEqual(object.getLWWRegister("absent", older), x),
+            object.batch().requireEqual(object.getLWWRegister("time", older), x),
+            object.batch().requireEqual(object.getORSet("set", older), Set.of(x)),
+            object.batch().requireEqual(object.getList("list", older), List.of(x, y, x))))
+        .noneMatch(Batch::tryApply);
+  }
+
+  @Test
+  default void requireEqual_ignoresTheOrderOfASet() {
+    record Tagged(Set<String> tags) {}
+    StatefulObject object = pair().objectHere();
+    LWWRegister<Tagged> register = object.getLWWRegister("tags", JacksonElements.of(Tagged.class));
+    register.assign(new Tagged(Set.of("a", "b")));
+    Tagged ordered = new Tagged(new LinkedHashSet<>(List.of("b", "a")));
+
+    assertThat(object.batch().requireEqual(register, ordered).tryApply()).isTrue();
+  }
+
+  @Test
+  default void requireEqual_ofARecord_seesEarlierWritesAndLaterChanges() {
+    StatefulObject object = pair().objectHere();
+    ElementType<NewLine> type = JacksonElements.of(NewLine.class);
+    LWWRegister<OldLine> older = object.getLWWRegister("line", JacksonElements.of(OldLine.class));
+    LWWRegister<NewLine> newer = object.getLWWRegister("line", type);
+    NewLine line = new NewLine("x", 0);
+    older.assign(new OldLine("x"));
+
+    Batch overtaken = object.batch().requireEqual(newer, line);
+    older.assign(new OldLine("y"));
+    assertThat(overtaken.tryApply()).isFalse();
+
+    Batch early = object.batch().requireEqual(newer, line);
+    older.assign(new OldLine("x"));
+    assertThat(early.tryApply()).isTrue();
+
+    var lookup = object.getORSet("lines", type).containsAsync(line);
+    var assigned = newer.assignAsync(line);
+    assertThat(object.batch().requireEqual(newer, line).tryApply()).isTrue();
+    assigned.toCompletableFuture().join();
+    assertThat(lookup.toCompletableFuture().join()).isFalse();
+
+    older.assign(new OldLine("x"));
+    Batch writing = object.batch();
+    var unused = writing.getLWWRegister("line", type).assignAsync(line);
+    assertThat(writing.requireEqual(newer, line).tryApply()).isTrue();
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.EvolvingType;
+import io.miso.sdk.binding.Forms;
 import io.miso.sdk.binding.PartEncoder;
 import io.miso.sdk.jackson.RecordsOfEitherJacksonTest.Jackson;
 import java.math.BigInteger;
@@ -127,12 +128,26 @@ final class SetOrderTest {
   void formOfRelease05_isFound(Jackson jackson) {
     EvolvingType<Tagged> type = (EvolvingType<Tagged>) jackson.of(Tagged.class);
 
-    assertThat(type.forms(tagged("BB", "Aa")).known())
-        .containsExactly(tags("Aa", "BB"), tags("BB", "Aa"));
-    assertThat(type.forms(tagged("x", "y")).known()).containsExactly(tags("x", "y"));
+    assertThat(type.forms(tagged("BB", "Aa")).reordered())
+        .extracting(Forms::current)
+        .containsExactly(tags("BB", "Aa"));
+    assertThat(type.forms(tagged("x", "y")).isDescribed()).isTrue();
     Event event = new Event(tagged("x", "y").tags(), Instant.ofEpochSecond(1_800_000_000));
-    assertThat(((EvolvingType<Event>) jackson.of(Event.class)).forms(event).known())
-        .hasSize(1);
+    assertThat(((EvolvingType<Event>) jackson.of(Event.class)).forms(event).isDescribed())
+        .isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void formOfPython_hasEverySetSorted_andNoList(Jackson jackson) {
+    record Week(Map<String, EnumSet<DayOfWeek>> open, List<String> names) {}
+    Week week =
+        new Week(Map.of("a/b", EnumSet.of(DayOfWeek.MONDAY, DayOfWeek.FRIDAY)), List.of("z", "a"));
+
+    assertThat(((EvolvingType<Week>) jackson.of(Week.class)).forms(week).reordered())
+        .extracting(Forms::current)
+        .containsExactly(Element.ofObject(
+            Map.of("open", Map.of("a/b", List.of("FRIDAY", "MONDAY")), "names", week.names())));
   }
 
   @ParameterizedTest

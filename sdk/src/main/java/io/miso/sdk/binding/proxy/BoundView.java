@@ -20,10 +20,10 @@ import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtKind;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
-import io.miso.sdk.binding.PlainValues;
 import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -156,12 +156,12 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
 
   @Override
   public <E> Batch requireEqual(SingleValueRegister<E> register, E value) {
-    return requireValue(register, elementType(register).encode(value));
+    return requireElements(register, Collections.singleton(value));
   }
 
   @Override
   public <T> Batch requireEqual(Document<T> document, T value) {
-    return requireValue(document, elementType(document).encode(value));
+    return requireElements(document, Collections.singleton(value));
   }
 
   @Override
@@ -185,11 +185,8 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
   }
 
   private <E> Batch requireElements(Conditional<?> crdt, Collection<E> elements) {
-    ElementType<E> type = elementType(crdt);
-    return requireValue(
-        crdt,
-        Element.ofArray(
-            elements.stream().map(each -> PlainValues.of(type.encode(each))).toList()));
+    Equality.require(Objects.requireNonNull(batch), queued(crdt), elementType(crdt), elements);
+    return this;
   }
 
   @SuppressWarnings("unchecked") // the signatures of requireEqual tie the elements to the handle
@@ -216,11 +213,15 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
   }
 
   private Batch require(Conditional<?> crdt, Function<Place, Condition> condition) {
+    Conditions.require(queued(crdt), condition);
+    return this;
+  }
+
+  private Place queued(Conditional<?> crdt) {
     if (!(crdt instanceof Placed<?> placed)) {
       throw foreign("crdt");
     }
-    Conditions.require(queued("crdt", placed.place()), condition);
-    return this;
+    return queued("crdt", placed.place());
   }
 
   /** Returns a place of this object as part of the batch. */

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the operations of a batch until all are applied together. */
@@ -26,6 +27,9 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
 
   /** A plan that came from the binding; null if no call needs a lookup. */
   private @Nullable CompletionStage<?> lookup;
+
+  /** The lookups that start when the batch is applied. */
+  private final List<Runnable> deferred = new ArrayList<>(0);
 
   private final List<OpResult.Stage<OpResult>> results = new ArrayList<>();
   private volatile boolean isApplied;
@@ -50,6 +54,20 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
         plan.thenApply(ops -> ops.stream().map(op -> new Binding.Part(crdt, op)).toList()), answer);
   }
 
+  /** Queues a condition that depends on a lookup. The lookup sees all calls that precede {@link #apply}. */
+  synchronized void requireAfterLookup(CrdtRef crdt, Supplier<CompletionStage<Op>> plan) {
+    CompletableFuture<Op> planned = new CompletableFuture<>();
+    var unused =
+        add(planned.thenApply(op -> List.of(new Binding.Part(crdt, op))), Function.identity());
+    deferred.add(() -> lookup = order.next(plan).whenComplete((op, failure) -> {
+      if (failure == null) {
+        planned.complete(op);
+      } else {
+        planned.completeExceptionally(failure);
+      }
+    }));
+  }
+
   private <T extends @Nullable Object> CompletionStage<T> add(
       CompletionStage<List<Binding.Part>> call, Function<OpResult, T> answer) {
     requireOpen();
@@ -64,6 +82,18 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
     requireOpen();
     calls.add(0, CompletableFuture.completedFuture(List.of(part)));
     results.add(0, new OpResult.Stage<>(this));
+  }
+
+  /** Completes with true if an operation that is queued so far writes a CRDT. */
+  synchronized CompletionStage<Boolean> writes(CrdtRef crdt) {
+    return calls.isEmpty()
+        ? CompletableFuture.completedFuture(false)
+        : Lookup.all(calls)
+            .thenApply(planned -> planned.stream()
+                .flatMap(List::stream)
+                .anyMatch(part -> part.crdt().equals(crdt)
+                    && part.op().changes()
+                    && !(part.op() instanceof Op.Require)));
   }
 
   @Override
@@ -115,6 +145,7 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
       if (calls.isEmpty()) {
         return CompletableFuture.completedFuture(List.of());
       }
+      deferred.forEach(Runnable::run);
       CompletionStage<List<List<Binding.Part>>> all = Lookup.all(calls);
       if (lookup == null) {
         return order.next(() -> sendAll(all.toCompletableFuture().join()));

@@ -53,6 +53,14 @@ final class Lookup {
   }
 
   private static CompletionStage<List<Element>> search(Place place, Forms forms) {
+    CompletionStage<List<Element>> found = searchInOrder(place, forms);
+    for (Forms other : forms.reordered()) {
+      found = found.thenCombine(searchInOrder(place, other), Lookup::union);
+    }
+    return found;
+  }
+
+  private static CompletionStage<List<Element>> searchInOrder(Place place, Forms forms) {
     if (forms.variants().isEmpty()) {
       return present(place, forms.known());
     }
