@@ -111,6 +111,11 @@ class GeneratedCode(BuildHookInterface[Any]):
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:  # noqa: ARG002
         if CONTRACT.is_dir():
             generate(Path(self.root))
+        elif not Path(self.root, "src", "miso", "_wire").is_dir():
+            raise RuntimeError(
+                f"{CONTRACT} is missing. Build the SDK in a whole checkout of MISO, or install a "
+                "package that `python -m build sdk/python` has built there."
+            )
 
 
 if __name__ == "__main__":
