@@ -128,9 +128,11 @@ final class SetOrderTest {
   void formOfRelease05_isFound(Jackson jackson) {
     EvolvingType<Tagged> type = (EvolvingType<Tagged>) jackson.of(Tagged.class);
 
+    assertThat(type.forms(tagged("BB", "Aa")).known()).containsExactly(tags("Aa", "BB"));
     assertThat(type.forms(tagged("BB", "Aa")).reordered())
         .extracting(Forms::current)
         .containsExactly(tags("BB", "Aa"));
+    assertThat(type.forms(tagged("x", "y")).known()).containsExactly(tags("x", "y"));
     assertThat(type.forms(tagged("x", "y")).isDescribed()).isTrue();
     Event event = new Event(tagged("x", "y").tags(), Instant.ofEpochSecond(1_800_000_000));
     assertThat(((EvolvingType<Event>) jackson.of(Event.class)).forms(event).isDescribed())
