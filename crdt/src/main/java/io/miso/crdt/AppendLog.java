@@ -347,9 +347,17 @@ public final class AppendLog extends CellCrdt<AppendLog> {
     return slot == null ? List.of() : slot.cells();
   }
 
-  /** Returns true if a replica's first writes may have been removals of entries, or the use of another replica's group. */
+  /** Returns the replicas that have last marked a removal of entries. Their marks replace those of earlier removals. */
+  List<ReplicaId> markers() {
+    Slot slot = store().slot(MARKS);
+    return slot == null
+        ? List.of()
+        : slot.cells().stream().map(cell -> cell.dot().replica()).toList();
+  }
+
+  /** Returns true if a replica's first writes may have been removals of entries by id, or the use of another replica's group. */
   boolean mayHaveConsumed(ReplicaId replica) {
-    return store().slot(MARKS) != null
+    return !maxDeletedId().equals(LogId.MIN)
         || index().sections(Section.GROUP, Section.GROUP).stream()
             .anyMatch(row -> !row.slot().first().dot().replica().equals(replica));
   }

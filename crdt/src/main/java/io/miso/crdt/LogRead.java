@@ -165,7 +165,14 @@ final class LogRead {
   }
 
   private boolean isNewAppender(ReplicaId writer) {
-    return before.passed().max(writer) == 0 && !log.mayHaveConsumed(writer);
+    return before.passed().max(writer) == 0 && !log.mayHaveConsumed(writer) && !hasMarked(writer);
+  }
+
+  /** Another replica's marks may have replaced the writer's. That is less likely than a deletion if the writer's node appends. */
+  private boolean hasMarked(ReplicaId writer) {
+    List<ReplicaId> markers = log.markers();
+    return markers.contains(writer)
+        || (!markers.isEmpty() && counts.keySet().stream().noneMatch(writer::hasNodeOf));
   }
 
   /** Counts the appends as trimmed that were not read, and can be neither among the unread cells nor on their way. */

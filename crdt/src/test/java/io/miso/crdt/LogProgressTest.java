@@ -286,6 +286,38 @@ final class LogProgressTest {
     assertThat(trimmed).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 2})
+  void deletionAfterARestart_isCounted_althoughAHubHasConsumedMeanwhile(int laterEntries) {
+    append(SHOP, 3);
+    assertThat(read(log, 9, false)).hasSize(3);
+    AppendLog hub = progress.consume(log, HUB, 3).state();
+    log = log.clear(SHOP).state();
+    append(RESTARTED, 5);
+    log = log.clear(RESTARTED).state();
+    append(RESTARTED, laterEntries);
+
+    assertThat(read(hub.join(log), 9, false)).hasSize(laterEntries);
+    assertThat(trimmed).isEqualTo(5);
+  }
+
+  @Test
+  void removalsWhoseMarksWereReplaced_doNotCount() {
+    append(SHOP, 12);
+    assertThat(read(log, 12, false)).hasSize(12);
+    for (int entry = 0; entry < 6; entry++) {
+      log = progress.consume(log, entry < 5 ? HUB : SHOP, 1).state();
+    }
+    assertThat(read(log, 9, false)).isEmpty();
+    for (int entry = 7; entry <= 12; entry++) {
+      log =
+          log.remove(entry < 12 ? RESTARTED : HUB, Set.of(new LogId(entry, 0))).state();
+    }
+
+    assertThat(read(log, 9, false)).isEmpty();
+    assertThat(trimmed).isZero();
+  }
+
   @Test
   void trimmedLog_thatIsReadBeforeItsLastPartArrives_isCounted() {
     append(SHOP, 50);

@@ -49,10 +49,13 @@ final class TriggerFaultsSimTest {
     }
   }
 
-  /** In the further seed, two delivering hubs meet while one has a request in flight. */
+  /**
+   * In the first further seed, two delivering hubs meet while one has a request in flight. In the
+   * second, an offline shop restarts and deletes a log that a hub has consumed.
+   */
   @ParameterizedTest
   @MethodSource("seeds")
-  @ValueSource(longs = 1777929032L)
+  @ValueSource(longs = {1777929032L, 66718072L})
   void crashesAndPartitions_loseNothing(long seed) {
     try (Run run = new Run(seed)) {
       for (int fault = 0; fault < 25; fault++) {
