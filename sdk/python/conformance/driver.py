@@ -149,7 +149,7 @@ class Driver:
         self._form = form
         self._miso = form.connect()
         self._watches: dict[int, Any] = {}
-        self._leases: dict[tuple[str, str, int], Any] = {}
+        self._leases: dict[tuple[str, str], list[Any]] = {}
         self._printing = threading.Lock()
         self._later: list[Callable[[], None]] = []
 
@@ -259,8 +259,9 @@ class Driver:
         lease = self._form.run(lambda: lock.try_acquire(command["value"] / 1000))
         if lease is None:
             return None
-        self._leases[command["object"], command["lock"], lease.token] = lease
-        return lease.token
+        leases = self._leases.setdefault((command["object"], command["lock"]), [])
+        leases.append(lease)
+        return 1 + sum(each.token < lease.token for each in leases)
 
     def _renew(self, _target: Any, command: Command) -> Any:
         return self._form.run(lambda: self._lease_of(command).renew(command["value"] / 1000))
@@ -269,7 +270,7 @@ class Driver:
         return self._form.run(self._lease_of(command).release)
 
     def _lease_of(self, command: Command) -> Any:
-        return self._leases[command["object"], command["lock"], command["token"]]
+        return self._leases[command["object"], command["lock"]][command["lease"] - 1]
 
     def _watch(self, target: Any, command: Command) -> None:
         number = command["watch"]

@@ -7,18 +7,21 @@ export interface Guarded {
   readonly object?: string;
   readonly value?: Json;
   readonly lock?: string;
-  readonly token?: number;
+  readonly lease?: number;
   readonly once?: { readonly id: string; readonly ttlMs: number };
 }
 
-const leases = new Map<string, Lease>();
+const leasesByLock = new Map<string, Lease[]>();
 
-function keyOf({ object, lock }: Guarded, token: number | undefined): string {
-  return JSON.stringify([object, lock, token]);
+function leasesOf({ object, lock }: Guarded): Lease[] {
+  const key = JSON.stringify([object, lock]);
+  const leases = leasesByLock.get(key) ?? [];
+  leasesByLock.set(key, leases);
+  return leases;
 }
 
 function leaseOf(command: Guarded): Lease {
-  return leases.get(keyOf(command, command.token))!;
+  return leasesOf(command)[command.lease! - 1]!;
 }
 
 export async function onLock(object: StatefulObject, command: Guarded): Promise<Json> {
@@ -26,10 +29,12 @@ export async function onLock(object: StatefulObject, command: Guarded): Promise<
     return command.do === "renew" ? leaseOf(command).renew(command.value as number) : leaseOf(command).release();
   }
   const lease = await object.getLock(command.lock!).tryAcquire(command.value as number);
-  if (lease) {
-    leases.set(keyOf(command, lease.token), lease);
+  if (!lease) {
+    return null;
   }
-  return lease?.token ?? null;
+  const leases = leasesOf(command);
+  leases.push(lease);
+  return 1 + leases.filter(({ token }) => token < lease.token).length;
 }
 
 /** Adds the conditions that a command has beside its operations. */

@@ -62,7 +62,7 @@ export class StatefulObject extends ObjectView {
     );
   }
 
-  /** Returns a lock. It uses the CRDTs `miso:lock:NAME` and `miso:fence:NAME`. Deleting the object restarts the fencing tokens. */
+  /** Returns a lock. It uses the CRDTs `miso:lock:NAME` and `miso:fence:NAME`. */
   getLock(name: string): Lock {
     return new Lock(this.direct, this.id, requireName("name", name));
   }

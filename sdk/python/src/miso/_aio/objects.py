@@ -290,10 +290,7 @@ class StatefulObject(_Named):
         return await self._way.inquire(requests.unregister(self._timeout))
 
     def lock(self, name: str) -> Lock:
-        """Returns a lock, which uses the CRDTs ``miso:lock:NAME`` and ``miso:fence:NAME``.
-
-        Deleting the object restarts the fencing tokens.
-        """
+        """Returns a lock, which uses the CRDTs ``miso:lock:NAME`` and ``miso:fence:NAME``."""
         return Lock(self._way, self._object_id, named("name", name))
 
     def batch(self) -> Batch:

@@ -239,7 +239,7 @@ public interface StatefulObject extends ObjectCrdts {
 
   /**
    * Returns a handle to a lock. It uses the CRDTs {@code miso:lock:NAME} and {@code miso:fence:NAME}
-   * of this object. Deleting the object restarts the fencing tokens.
+   * of this object.
    */
   default Lock getLock(String name) {
     throw new UnsupportedOperationException("not supported by this implementation");

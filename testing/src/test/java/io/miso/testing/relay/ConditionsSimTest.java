@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.miso.sdk.Batch;
 import io.miso.sdk.Lease;
 import io.miso.sdk.MisoException.ConditionFailed;
+import io.miso.sdk.ORSet;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Versioned;
 import io.miso.testing.MisoNodes;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,10 @@ final class ConditionsSimTest {
 
   abstract static class WithPrimary {
     abstract MisoNodes nodes();
+
+    Lease acquire(StatefulObject object, Duration ttl) {
+      return await(object.getLock("job").tryAcquireAsync(ttl)).orElseThrow();
+    }
 
     StatefulObject on(int node) {
       return nodes().miso(node, "jobs").statefulObject("report");
@@ -71,7 +77,7 @@ final class ConditionsSimTest {
       List<Lease> leases = race(object -> object.getLock("job").tryAcquireAsync(SETTLED)).stream()
           .flatMap(Optional::stream)
           .toList();
-      assertThat(leases).map(Lease::token).containsExactly(1L);
+      assertThat(leases).hasSize(1);
       Lease first = leases.get(0);
       assertThat(await(first.renewAsync(SETTLED.multipliedBy(2)))).isTrue();
       nodes().advance(SETTLED.plusSeconds(1));
@@ -80,15 +86,39 @@ final class ConditionsSimTest {
 
       nodes().advance(SETTLED);
       Lease second = await(on(2).getLock("job").tryAcquireAsync(MINUTE)).orElseThrow();
-      assertThat(second.token()).isEqualTo(2);
+      assertThat(second.token()).isGreaterThan(first.token()).isLessThan(1L << 53);
       assertThat(await(first.renewAsync(MINUTE))).isFalse();
       assertThat(await(first.releaseAsync())).isFalse();
       assertThatExceptionOfType(ConditionFailed.class)
           .isThrownBy(on(1).batch().requireHeld(first)::apply)
           .matches(e -> e.condition() == ConditionFailed.Kind.HELD && e.name().equals("job"));
       assertThat(await(second.releaseAsync())).isTrue();
-      assertThat(await(on(0).getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
-          .contains(3L);
+      assertThat(acquire(on(0), MINUTE).token()).isGreaterThan(second.token());
+    }
+
+    @Test
+    void tokens_keepGrowing_afterTheObjectIsDeleted() {
+      nodes().advance(SETTLED);
+      long last = 0;
+      for (int round = 0; round < 9; round++) {
+        StatefulObject object = on(round / 3);
+        long token = acquire(object, MINUTE).token();
+        assertThat(token).isGreaterThan(last);
+        last = token;
+        assertThat(await(object.deleteAsync())).isEqualTo(2);
+      }
+    }
+
+    @Test
+    void counterThatIsAheadOfTheClock_growsByOne() {
+      long ahead = 1L << 52;
+      await(on(0).getGCounter("miso:fence:job").addAsync(ahead));
+
+      assertThat(acquire(on(1), MINUTE).token()).isEqualTo(ahead + 1);
+      assertThat(await(on(1).getLock("other").tryAcquireAsync(MINUTE))
+              .orElseThrow()
+              .token())
+          .isLessThan(ahead);
     }
 
     @Test
@@ -102,11 +132,11 @@ final class ConditionsSimTest {
       assertThat(await(object.expireAfterAsync(SETTLED.multipliedBy(2)))).isOne();
       assertThat(await(object.expiresAtAsync())).isPresent();
       nodes().advance(SETTLED.plusSeconds(1));
-      assertThat(await(object.getLock("job").tryAcquireAsync(SETTLED))).isPresent();
+      long token = acquire(object, SETTLED).token();
       nodes().advance(SETTLED.plusSeconds(1));
 
-      assertThat(await(object.getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
-          .contains(3L);
+      assertThat(await(object.getGCounter("miso:fence:job").getValueAsync())).isEqualTo(token);
+      assertThat(acquire(object, MINUTE).token()).isGreaterThan(token);
       assertThat(await(add(object.batch().once("call", MINUTE)))).isFalse();
     }
   }
@@ -143,11 +173,46 @@ final class ConditionsSimTest {
       return nodes;
     }
 
+    private int primary() {
+      return Integer.parseInt(
+          nodes.cluster().node(0).route("jobs").assignment().name().substring("node-".length()));
+    }
+
+    /** The queue of docs/failover.md. */
+    private static void work(StatefulObject queue, List<String> done) {
+      ORSet<String> pending = queue.getORSet("pending");
+      for (String job : pending.getValue()) {
+        if (queue.batch().once(job, MINUTE).tryApply()) {
+          done.add(job);
+          pending.remove(job);
+        }
+      }
+    }
+
+    @Test
+    void jobThatWasClaimedBeforeAFailover_runsAfterTheTtl() {
+      nodes.advance(SETTLED);
+      int primary = primary();
+      StatefulObject queue = on((primary + 1) % 3);
+      List.of("claimed", "free").forEach(queue.getORSet("pending")::add);
+      assertThat(queue.batch().once("claimed", MINUTE).tryApply()).isTrue();
+      nodes.crash(primary);
+      nodes.advance(SETTLED);
+      List<String> done = new ArrayList<>();
+
+      work(queue, done);
+      assertThat(done).containsExactly("free");
+      nodes.advance(MINUTE);
+      work(queue, done);
+
+      assertThat(done).containsExactly("free", "claimed");
+      assertThat(queue.getORSet("pending").getValue()).isEmpty();
+    }
+
     @Test
     void versionsIdsAndLeases_surviveAFailover() {
       nodes.advance(SETTLED);
-      int primary = Integer.parseInt(
-          nodes.cluster().node(0).route("jobs").assignment().name().substring("node-".length()));
+      int primary = primary();
       StatefulObject object = on((primary + 1) % 3);
       assertThat(await(add(object.batch().once("call", MINUTE)))).isTrue();
       String version = await(object.getPNCounter("sum").getVersionedAsync()).version();
@@ -164,8 +229,9 @@ final class ConditionsSimTest {
               .requireUnchanged(object.getPNCounter("sum"), version))))
           .isTrue();
       assertThat(await(lease.releaseAsync())).isTrue();
-      assertThat(await(object.getLock("job").tryAcquireAsync(MINUTE)).map(Lease::token))
-          .contains(2L);
+      assertThat(await(object.getGCounter("miso:fence:job").getValueAsync()))
+          .isEqualTo(lease.token());
+      assertThat(acquire(object, MINUTE).token()).isGreaterThan(lease.token());
     }
   }
 }

@@ -73,7 +73,7 @@ final class StepReader {
       LASTING,
       "once",
       "lock",
-      "token",
+      "lease",
       ScenarioRun.TO_NAME,
       ScenarioRun.REMEMBER);
 

@@ -113,7 +113,6 @@ final class HttpConditionsTest {
         .join();
 
     String lease = NODE.post(lock + "acquire", minute).body();
-    assertThat(lease).endsWith("'token':1}}");
     String owner = lease.replaceAll(".*('owner':'[^']+').*", "$1");
     String guarded = "{'lease':{'lock':'job'," + owner + "}}";
     assertThat(NODE.post(lock + "acquire", minute).body()).isEqualTo("{'value':null}");
@@ -124,6 +123,10 @@ final class HttpConditionsTest {
     assertThat(NODE.post("locks/-/PNCounter/n/add", guarded).body()).isEqualTo("{'value':1}");
     assertThat(NODE.post(lock + "release", "{" + owner + "}").body()).isEqualTo("{'value':true}");
     assertProblem(NODE.post("locks/-/PNCounter/n/add", guarded), 412, "lease");
-    assertThat(NODE.post(lock + "acquire", minute).body()).endsWith("'token':2}}");
+    assertThat(token(NODE.post(lock + "acquire", minute).body())).isGreaterThan(token(lease));
+  }
+
+  private static long token(String lease) {
+    return Long.parseLong(lease.replaceAll(".*'token':(\\d+)}}", "$1"));
   }
 }

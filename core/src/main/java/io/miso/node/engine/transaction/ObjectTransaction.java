@@ -2,8 +2,10 @@ package io.miso.node.engine.transaction;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.GCounter;
 import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.object.CrdtCore;
+import io.miso.node.engine.object.FencingTokens;
 import io.miso.node.engine.object.ObjectCore;
 import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Request;
@@ -126,7 +128,10 @@ public final class ObjectTransaction implements Transaction {
     }
     dependsOnUnsaved |= step instanceof Step.Require && part.replica.isUnsaved();
     boolean wasLive = part.changes.visible().isLive();
-    StepResult result = part.changes.perform(step);
+    StepResult result = part.changes.perform(
+        FencingTokens.isAcquisition(name, type, step)
+            ? object.scope().fencingTokens().next((GCounter) part.changes.visible())
+            : step);
     changes.count(wasLive, part.changes);
     return result;
   }

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletionStage;
  * The proxy of a lock (docs/adr/0060-conditions.md).
  *
  * @param holder a register that has a random id of the current lease, and expires with it
- * @param fence counts the acquisitions
+ * @param fence has the latest token; the node raises an increment to its clock
  */
 record BoundLock(Place holder, CrdtRef fence) implements Lock {
   static BoundLock of(Way way, String objectId, String name) {

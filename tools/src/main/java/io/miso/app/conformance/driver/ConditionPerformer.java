@@ -18,15 +18,15 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the commands for conditions, versions and locks, and keeps the leases. */
 final class ConditionPerformer {
-  private final Map<String, Lease> leases = new ConcurrentHashMap<>();
+  private final Map<String, List<Lease>> leasesByLock = new ConcurrentHashMap<>();
 
   static boolean takes(String verb) {
     return verb.startsWith("require") || verb.equals("version");
@@ -81,18 +81,22 @@ final class ConditionPerformer {
     return object
         .getLock(String.valueOf(command.get("lock")))
         .tryAcquireAsync(Duration.ofMillis(whole(command.get("value"))))
-        .<@Nullable Long>thenApply(acquired -> {
-          acquired.ifPresent(lease -> leases.put(key(command, lease.token()), lease));
-          return acquired.map(Lease::token).orElse(null);
-        });
+        .<@Nullable Long>thenApply(
+            acquired -> acquired.map(lease -> keep(leasesOf(command), lease)).orElse(null));
+  }
+
+  /** Returns the rank of the lease's token. */
+  private static long keep(List<Lease> leases, Lease lease) {
+    leases.add(lease);
+    return 1 + leases.stream().filter(each -> each.token() < lease.token()).count();
   }
 
   Lease lease(Map<String, @Nullable Object> command) {
-    return Objects.requireNonNull(
-        leases.get(key(command, whole(command.get("token")))), "no such lease");
+    return leasesOf(command).get((int) whole(command.get("lease")) - 1);
   }
 
-  private static String key(Map<String, @Nullable Object> command, long token) {
-    return command.get("object") + " " + command.get("lock") + " " + token;
+  private List<Lease> leasesOf(Map<String, @Nullable Object> command) {
+    return leasesByLock.computeIfAbsent(
+        command.get("object") + " " + command.get("lock"), same -> new CopyOnWriteArrayList<>());
   }
 }
