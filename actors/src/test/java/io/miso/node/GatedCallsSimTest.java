@@ -12,11 +12,13 @@ import io.miso.grpc.session.v1.Hello;
 import io.miso.grpc.session.v1.Operations;
 import io.miso.grpc.session.v1.ServerFrame;
 import io.miso.grpc.session.v1.Welcome;
+import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.Deadline;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.Step;
@@ -42,6 +44,7 @@ import io.miso.node.simulation.SimulatedCluster;
 import io.miso.node.simulation.SimulatedNode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,6 +66,13 @@ final class GatedCallsSimTest {
   private static final CrdtKey IDS = new CrdtKey(OBJECT, "ids", CrdtType.PNCOUNTER);
   private static final int COUNTER = io.miso.grpc.session.v1.CrdtType.PNCOUNTER_VALUE;
   private static final Update ADD = new Update.CounterAdd(1);
+  private static final CrdtKey QUEUE = new CrdtKey(OBJECT, "queue", CrdtType.LIST);
+  private static final Step POP = new Step.Change(new Update.Pop(false));
+
+  /** Two of them fit into a relayed result. */
+  private static final Value JOB = Value.of("x".repeat(100_000));
+
+  private static final StepResult POPPED = new StepResult.Element(JOB);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final SimulatedCluster cluster = SimulatedCluster.of(
@@ -237,6 +247,58 @@ final class GatedCallsSimTest {
 
     assertThatThrownBy(() -> cluster.await(read)).hasMessageContaining("too large to relay");
     assertThat(cluster.await(pop)).isEqualTo(new StepResult.Element(job));
+  }
+
+  private void pushJobs(int count) {
+    for (int i = 0; i < count; i++) {
+      cluster.await(on(1).change(QUEUE, new Update.Push(JOB, false)));
+    }
+  }
+
+  private static void assertOverLimit(StepResult result) {
+    assertThat(result).isInstanceOfSatisfying(StepResult.Refused.class, step -> {
+      assertThat(step.refused().reason()).isEqualTo(Outcome.Reason.LIMIT);
+      assertThat(step.applied()).isFalse();
+    });
+  }
+
+  @Test
+  void batchThatPopsMoreThanCanBeRelayed_appliesNothing() {
+    pushJobs(3);
+    BatchStep pop = new BatchStep(QUEUE, POP);
+
+    assertThat(cluster.await(on(1).batch(OBJECT, List.of(pop, pop, pop))))
+        .isInstanceOf(BatchOutcome.Refused.class);
+    assertThat(cluster.await(on(0).batch(OBJECT, List.of(pop, pop, pop))))
+        .isEqualTo(new BatchOutcome.Applied(List.of(POPPED, POPPED, POPPED)));
+  }
+
+  @Test
+  void popsThatTravelTogether_areRefusedOnceTheResultIsFull() {
+    pushJobs(3);
+
+    List<StepResult> results =
+        cluster.await(on(1).perform(QUEUE, Collections.nCopies(300, POP), null));
+
+    assertThat(results).startsWith(POPPED, POPPED);
+    assertThat(results.subList(2, 300)).allSatisfy(GatedCallsSimTest::assertOverLimit);
+    assertThat(cluster.await(on(1).perform(QUEUE, List.of(POP, POP), null)))
+        .containsExactly(POPPED, new StepResult.Element(null));
+  }
+
+  @Test
+  void readThatCannotBeRelayedWithPops_failsAlone() {
+    pushJobs(2);
+    List<BatchStep> steps = List.of(
+        new BatchStep(QUEUE, new Step.Ask(Question.WHOLE)),
+        new BatchStep(QUEUE, POP),
+        new BatchStep(QUEUE, POP),
+        new BatchStep(IDS, new Step.Change(ADD)));
+
+    var applied = (BatchOutcome.Applied) cluster.await(on(1).batch(OBJECT, steps));
+
+    assertOverLimit(applied.results().get(0));
+    assertThat(applied.results()).endsWith(POPPED, POPPED, new StepResult.Count(1));
   }
 
   @Test

@@ -1,12 +1,40 @@
 package io.miso.node.operation;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** One operation of a session on one CRDT. */
 public sealed interface Step {
 
-  /** Applies a local update. */
-  record Change(Update update) implements Step {}
+  /**
+   * Applies a local update.
+   *
+   * @param popLimit null unless the update is a pop whose response has a limited size
+   */
+  record Change(Update update, @Nullable PopLimit popLimit) implements Step {
+    public Change(Update update) {
+      this(update, null);
+    }
+
+    @Override
+    public boolean isPop() {
+      return pops(update);
+    }
+
+    private static boolean pops(Update update) {
+      if (update instanceof Update.MapUpdate inField) {
+        return pops(inField.update());
+      }
+      return update instanceof Update.Lasting lasting
+          ? pops(lasting.update())
+          : update instanceof Update.Pop;
+    }
+  }
+
+  /** Returns true if the step removes an element and returns it. */
+  default boolean isPop() {
+    return false;
+  }
 
   /** Reads. */
   enum Look implements Step {

@@ -2,6 +2,7 @@ package io.miso.node.relay;
 
 import com.google.protobuf.MessageLite;
 import io.miso.crdt.CrdtType;
+import io.miso.crdt.TooLargeException;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallAnswer;
 import io.miso.grpc.replication.v1.CallKey;
@@ -14,12 +15,15 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.LimitException;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
+import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.ResultVisitor;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import java.util.List;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,12 @@ import org.jspecify.annotations.Nullable;
 final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
   /** The size of an element without its content. */
   private static final int ELEMENT_BYTES = 8;
+
+  /** Fits into {@link PopLimit#RESULT_BYTES}. */
+  private static final Refused NO_ROOM = new Refused(
+      Reason.LIMIT,
+      "",
+      "the result is too large to relay from the primary together with popped elements");
 
   final CallAnswer.Builder answer = CallAnswer.newBuilder();
   private final long nowMs;
@@ -68,6 +78,37 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
     CallAnswer built = answer.build();
     check(built.getSerializedSize());
     return built;
+  }
+
+  /** Adds one result per step. If there are pops, a result that does not fit beside their elements fails alone, instead of with the whole answer. */
+  void addAll(IntFunction<CrdtType> types, List<Step> steps, List<StepResult> results) {
+    long claimed = PopLimit.claimedBytes(steps, results);
+    long spare = Math.max(0, maxBytes - claimed);
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      StepResult result = results.get(i);
+      if (claimed == 0 || (step.isPop() && !(result instanceof StepResult.Refused))) {
+        add(types.apply(i), step, result);
+      } else {
+        spare = addWithin(spare, types.apply(i), step, result);
+      }
+    }
+  }
+
+  /** Adds a result if it fits into its reserve and the spare bytes, or else an error. Returns the remaining spare bytes. */
+  private long addWithin(long spare, CrdtType type, Step step, StepResult result) {
+    AnswerWriter part = new AnswerWriter(nowMs, spare + PopLimit.RESULT_BYTES);
+    try {
+      part.add(type, step, result);
+      CallAnswer built = part.build();
+      answer.mergeFrom(built);
+      return Math.min(spare, part.maxBytes - built.getSerializedSize());
+    } catch (LimitException | TooLargeException tooLarge) {
+      boolean applied =
+          result instanceof StepResult.Refused refused ? refused.applied() : !step.isRead();
+      answer.addResults(refused(NO_ROOM, applied));
+      return 0; // else each further read could be encoded up to the same size in vain
+    }
   }
 
   /** Adds the result of a step. If the step has a question, the answer replaces the whole state. */

@@ -13,6 +13,7 @@ import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.ObjectPage;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Query;
 import io.miso.node.operation.QueryResult;
 import io.miso.node.operation.SessionRequest;
@@ -273,10 +274,15 @@ public final class Call<T> {
     return call -> call.setName(prefix).setCursor(cursor).setLimit(limit);
   }
 
-  static Call<?> decode(RelayedCall call) {
+  /** Decodes a call, and limits its pops to what an answer of the given size can hold. */
+  static Call<?> decode(RelayedCall call, long answerBytes) {
     ObjectKey object = new ObjectKey(call.getFunction(), call.getObjectId());
     List<CrdtKey> keys = PartCodec.decode(object, call.getKeysList());
-    List<Step> steps = call.getStepsList().stream().map(CallStepCodec::decode).toList();
+    PopLimit popLimit = PopLimit.ofAll(answerBytes, call.getStepsCount());
+    List<Step> steps = call.getStepsList().stream()
+        .map(CallStepCodec::decode)
+        .map(popLimit::applyTo)
+        .toList();
     return switch (call.getKind()) {
       case PERFORM -> perform(PartCodec.only(keys), steps, null);
       case UPDATE ->

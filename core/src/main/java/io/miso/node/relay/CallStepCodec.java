@@ -4,11 +4,13 @@ import io.miso.crdt.Field;
 import io.miso.crdt.JsonPointer;
 import io.miso.crdt.Value;
 import io.miso.grpc.replication.v1.CallCondition;
+import io.miso.grpc.replication.v1.CallPopLimit;
 import io.miso.grpc.replication.v1.CallQuestion;
 import io.miso.grpc.replication.v1.CallQuestion.Kind;
 import io.miso.grpc.replication.v1.CallStep;
 import io.miso.node.codec.parts.ValueCodec;
 import io.miso.node.operation.Condition;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.Variants;
@@ -23,6 +25,13 @@ final class CallStepCodec {
     CallStep.Builder encoded = CallStep.newBuilder().setReadsRights(step == Step.Look.RIGHTS);
     if (step instanceof Step.Change change) {
       encoded.setUpdate(UpdateCodec.encode(change.update()));
+      PopLimit limit = change.popLimit();
+      if (limit != null) {
+        encoded
+            .getPopLimitBuilder()
+            .setElementBytes(limit.elementBytes())
+            .setTotalBytes(limit.totalBytes());
+      }
     } else if (step instanceof Step.Ask ask) {
       encoded.setQuestion(encode(ask.question()));
     } else if (step instanceof Step.Renew renew) {
@@ -121,7 +130,11 @@ final class CallStepCodec {
           : new Step.Ask(question);
     }
     if (step.hasUpdate()) {
-      return new Step.Change(UpdateCodec.decode(step.getUpdate()));
+      Step change = new Step.Change(UpdateCodec.decode(step.getUpdate()));
+      CallPopLimit limit = step.getPopLimit();
+      return step.hasPopLimit()
+          ? new PopLimit(limit.getElementBytes(), limit.getTotalBytes()).applyTo(change)
+          : change;
     }
     return step.getReadsRights() ? Step.Look.RIGHTS : Step.Look.LOOK;
   }

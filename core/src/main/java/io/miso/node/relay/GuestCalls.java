@@ -74,7 +74,10 @@ final class GuestCalls {
           || call.getKind() == RelayedCall.Kind.LIVE_QUERY) {
         watch(number, call);
       } else {
-        run(number, call, Call.decode(call));
+        run(
+            number,
+            call,
+            Call.decode(call, Math.min(call.getMaxAnswerBytes(), peer.maxAnswerBytes())));
       }
     } catch (IllegalArgumentException e) {
       send(

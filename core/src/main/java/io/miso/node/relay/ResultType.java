@@ -97,11 +97,7 @@ record ResultType<T>(
 
   static ResultType<List<StepResult>> ofSteps(CrdtType type, List<Step> steps) {
     return new ResultType<>(
-        (results, out) -> {
-          for (int i = 0; i < steps.size(); i++) {
-            out.add(type, steps.get(i), results.get(i));
-          }
-        },
+        (results, out) -> out.addAll(i -> type, steps, results),
         answer -> AnswerReader.results(answer, steps),
         why -> Optional.of(Collections.nCopies(steps.size(), StepResult.of(why))),
         results -> refusalOfAll(steps, results));
@@ -140,10 +136,10 @@ record ResultType<T>(
       out.add(StepResult.of(step.refused()));
       return;
     }
-    List<StepResult> results = ((BatchOutcome.Applied) outcome).results();
-    for (int i = 0; i < steps.size(); i++) {
-      out.add(steps.get(i).key().type(), steps.get(i).step(), results.get(i));
-    }
+    out.addAll(
+        i -> steps.get(i).key().type(),
+        steps.stream().map(BatchStep::step).toList(),
+        ((BatchOutcome.Applied) outcome).results());
   }
 
   static ResultType<NamePage> ofNames(ObjectKey object) {

@@ -179,7 +179,7 @@ public final class Answers {
         waiting.remove();
         delivered--;
         return ServerFrame.newBuilder()
-            .setDelivered(room.fitting(((Due) next).delivered()))
+            .setDelivered(room.fitting(((Due) next).delivered(), 0))
             .build();
       }
     }

@@ -14,6 +14,7 @@ import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
@@ -44,9 +45,10 @@ final class BatchRequest {
    * Decodes a batch. An invalid operation becomes a step that is rejected.
    *
    * @param most the maximum number of operations
+   * @param frameBytes the maximum size of the response
    * @throws FieldFault if a CRDT key or the delivery request is invalid, or if the batch has no operations or too many
    */
-  BatchRequest(Batch batch, KeyCodec keys, int most) {
+  BatchRequest(Batch batch, KeyCodec keys, int most, int frameBytes) {
     this.batch = batch;
     this.object = keys.object(batch.getObjectId());
     int count = batch.getOperationsCount();
@@ -63,10 +65,12 @@ final class BatchRequest {
     if (SyncCodec.scope(batch.getDelivery().getScope()).isEmpty()) {
       throw new FieldFault("delivery.scope", SyncCodec.UNKNOWN_SCOPE);
     }
+    PopLimit popLimit = PopLimit.ofAll(frameBytes, count);
     for (int i = 0; i < count; i++) {
       BatchOperation operation = batch.getOperations(i);
-      steps.add(
-          new BatchStep(key(operation, i, keys), StepCodec.stepOfBatch(operation.getOperation())));
+      steps.add(new BatchStep(
+          key(operation, i, keys),
+          popLimit.applyTo(StepCodec.stepOfBatch(operation.getOperation()))));
     }
   }
 
@@ -98,20 +102,32 @@ final class BatchRequest {
 
   /**
    * Returns a reply with one result per operation. If the results do not fit into one frame, the
-   * largest are replaced by errors.
+   * largest are replaced by errors. Popped elements take precedence over reads and the report.
    *
    * @param delivered null if the batch has no delivery report
    */
   Reply reply(long number, BatchOutcome outcome, @Nullable Delivered delivered, FrameRoom room) {
-    int besides = delivered == null ? 0 : delivered.getSerializedSize();
+    Delivered report = delivered == null ? null : room.fitting(delivered, claimedBytes(outcome));
+    int besides = report == null ? 0 : report.getSerializedSize();
     return new Reply(
         number,
-        () -> response(
-            number, markApplied(room.fitting(results(outcome, false, room), besides)), delivered),
-        () -> response(number, results(outcome, true, room), delivered));
+        () -> response(number, fitting(outcome, besides, room), report),
+        () -> response(number, results(outcome, true, room), report));
   }
 
-  /** A pop was applied, even if its element does not fit into the frame. */
+  private long claimedBytes(BatchOutcome outcome) {
+    return outcome instanceof BatchOutcome.Applied applied
+        ? PopLimit.claimedBytes(steps.stream().map(BatchStep::step).toList(), applied.results())
+        : 0;
+  }
+
+  private List<Result> fitting(BatchOutcome outcome, int besides, FrameRoom room) {
+    List<Result> results = room.fitting(
+        results(outcome, false, room), besides, i -> steps.get(i).step().isPop());
+    return outcome instanceof BatchOutcome.Applied ? markApplied(results) : results;
+  }
+
+  /** A write, such as a renewal, was applied even if its result does not fit into the frame. */
   private List<Result> markApplied(List<Result> results) {
     for (int i = 0; i < results.size(); i++) {
       Refusal refusal = results.get(i).getRefusal();

@@ -184,8 +184,8 @@ final class ObjectRequests {
   }
 
   private CompletionStage<Reply> batch(Request request, Asked asked) {
-    BatchRequest batch =
-        new BatchRequest(request.getBatch(), keys, sessions.limits().getUnanswered());
+    BatchRequest batch = new BatchRequest(
+        request.getBatch(), keys, sessions.limits().getUnanswered(), room.mostBytes());
     List<BatchStep> steps = new ArrayList<>(batch.steps());
     for (int i = 0; i < steps.size(); i++) {
       BatchStep step = steps.get(i);

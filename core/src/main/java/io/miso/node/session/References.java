@@ -10,6 +10,7 @@ import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Steps;
@@ -53,6 +54,7 @@ final class References implements OperationIntake {
   private final Consumer<Runnable> inStream;
   private final Answers answers;
   private final Deliveries deliveries;
+  private final PopLimit popLimit;
   private final LimitCounts refusals;
   private final ClientMemory.Account budget;
   private final Map<Integer, BoundCrdt> references = new HashMap<>();
@@ -81,6 +83,7 @@ final class References implements OperationIntake {
     this.inStream = inStream;
     this.answers = answers;
     this.deliveries = deliveries;
+    this.popLimit = PopLimit.ofEach(limits.getFrameBytes());
     this.refusals = sessions.refusals();
     this.budget = sessions.referenceBudget();
   }
@@ -153,7 +156,7 @@ final class References implements OperationIntake {
 
   private void perform(Group group) {
     BoundCrdt bound = bound(group.getCrdt());
-    List<Step> steps = StepCodec.steps(group);
+    List<Step> steps = StepCodec.steps(group, popLimit);
     if (steps.isEmpty()) {
       throw new SessionFault(Kind.INVALID, "groups: a group has no operations");
     }

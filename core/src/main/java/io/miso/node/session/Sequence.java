@@ -5,6 +5,7 @@ import io.miso.grpc.session.v1.Operations;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.NodeOperations;
 import io.miso.node.operation.Outcome;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.SessionId;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
@@ -39,6 +40,7 @@ final class Sequence implements OperationIntake {
   private final Consumer<Runnable> inStream;
   private final Answers answers;
   private final Deliveries deliveries;
+  private final PopLimit popLimit;
   private final SessionId recordId;
   private final BiConsumer<CrdtKey, SessionRequest> forgetRecord;
 
@@ -62,6 +64,7 @@ final class Sequence implements OperationIntake {
     this.inStream = inStream;
     this.answers = answers;
     this.deliveries = deliveries;
+    this.popLimit = PopLimit.ofEach(sessions.limits().getFrameBytes());
     this.recordId = session.id().twin();
     this.forgetRecord = (key, record) -> node.confirmed(key.object(), key.name(), record);
   }
@@ -90,7 +93,7 @@ final class Sequence implements OperationIntake {
 
   private void take(Group group, @Nullable SessionRequest onDisk) {
     check(group);
-    List<Step> steps = StepCodec.steps(group);
+    List<Step> steps = StepCodec.steps(group, popLimit);
     answers.taken(steps.size());
     CrdtKey key;
     try {

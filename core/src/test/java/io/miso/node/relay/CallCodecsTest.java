@@ -16,6 +16,7 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.OperationResult.Item;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
@@ -79,6 +80,11 @@ final class CallCodecsTest {
     assertThat(records(Update.class).filter(type -> updates.stream().noneMatch(type::isInstance)))
         .containsExactly(Update.RightsGift.class);
     updates.forEach(update -> assertSurvives(new Step.Change(update)));
+  }
+
+  @Test
+  void limitOfAPop_survives() {
+    assertSurvives(new Step.Change(new Update.Pop(true), new PopLimit(0, Long.MAX_VALUE)));
   }
 
   @Test

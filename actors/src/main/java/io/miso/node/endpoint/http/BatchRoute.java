@@ -8,12 +8,14 @@ import io.miso.crdt.CrdtType;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.StepResult;
 import io.miso.node.settings.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -112,8 +114,9 @@ final class BatchRoute {
         throw problem.at(position(calls.size()));
       }
     }
+    PopLimit popLimit = responses.popLimit(calls.size());
     List<BatchStep> steps = calls.stream()
-        .map(call -> new BatchStep(call.key(), call.plan().step()))
+        .map(call -> new BatchStep(call.key(), popLimit.applyTo(call.plan().step())))
         .toList();
     return new Guards(request, names)
         .apply(steps, (problem, index) -> problem.at(position(index)))
@@ -139,15 +142,34 @@ final class BatchRoute {
         .map(CrdtCall::key)
         .distinct()
         .toList();
-    List<Supplier<Object>> encoded = IntStream.range(0, calls.size())
-        .<Supplier<Object>>mapToObj(i -> () -> encode(calls.get(i), results.get(i)))
-        .toList();
     boolean hasReads = results.stream().anyMatch(StepResult::isOfRead);
     return deliveries.await(request, written).thenCompose(report -> {
-      Map<String, Object> members = object("results", encoded);
-      members.putAll(report);
-      return responses.of(() -> members, hasReads, !written.isEmpty());
+      Object whole = tree(calls, results, report, this::encode);
+      return calls.stream().anyMatch(call -> call.plan().step().isPop())
+          ? responses.ofEither(
+              whole, () -> tree(calls, results, report, this::encodeUnlessRead), hasReads)
+          : responses.of(() -> whole, hasReads, !written.isEmpty());
     });
+  }
+
+  private static Object tree(
+      List<CrdtCall> calls,
+      List<StepResult> results,
+      Map<String, Object> report,
+      BiFunction<CrdtCall, StepResult, Object> encoder) {
+    List<Supplier<Object>> encoded = IntStream.range(0, calls.size())
+        .<Supplier<Object>>mapToObj(i -> () -> encoder.apply(calls.get(i), results.get(i)))
+        .toList();
+    Map<String, Object> members = object("results", encoded);
+    members.putAll(report);
+    return members;
+  }
+
+  /** A read can be repeated, but a popped element has no other copy. */
+  private Object encodeUnlessRead(CrdtCall call, StepResult result) {
+    return StepResult.isOfRead(result)
+        ? object("problem", responses.tooLarge(call.operation().isWrite()).json())
+        : encode(call, result);
   }
 
   /** The batch is applied by now, so a missing result does not fail it. */

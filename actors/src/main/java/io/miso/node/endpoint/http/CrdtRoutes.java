@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Turns the rows of {@link CrdtOperations} into routes, and performs them. */
@@ -123,8 +124,12 @@ record CrdtRoutes(Names names, Deliveries deliveries, Responses responses, NodeC
     }
     return request
         .node()
-        .perform(call.key(), List.of(call.plan().step()), null)
+        .perform(call.key(), List.of(step(call)), null)
         .thenCompose(results -> respond(request, call, results.get(0)));
+  }
+
+  private Step step(CrdtCall call) {
+    return responses.popLimit(1).applyTo(call.plan().step());
   }
 
   private CompletionStage<HttpResponse> get(Request request, CrdtCall call) {
@@ -143,8 +148,7 @@ record CrdtRoutes(Names names, Deliveries deliveries, Responses responses, NodeC
 
   private CompletionStage<HttpResponse> writeIf(Guards guards, Request request, CrdtCall call) {
     List<BatchStep> steps = List.of(
-        new BatchStep(call.key(), call.plan().step()),
-        new BatchStep(call.key(), Step.Look.VERSION));
+        new BatchStep(call.key(), step(call)), new BatchStep(call.key(), Step.Look.VERSION));
     return guards
         .apply(steps, (problem, index) -> problem)
         .thenCompose(results -> respondWithTag(request, call, results));
@@ -161,15 +165,15 @@ record CrdtRoutes(Names names, Deliveries deliveries, Responses responses, NodeC
     if (result instanceof StepResult.Refused refused) {
       throw Problem.of(refused.refused(), refused.applied());
     }
-    return deliveries
-        .await(request, List.of(call.key()))
-        .thenCompose(report -> responses.of(
-            () -> {
-              Map<String, Object> members = call.encode(result, clock.millis());
-              members.putAll(report);
-              return members;
-            },
-            call.isSlowToEncode(result),
-            call.operation().isWrite()));
+    return deliveries.await(request, List.of(call.key())).thenCompose(report -> {
+      Supplier<Object> tree = () -> {
+        Map<String, Object> members = call.encode(result, clock.millis());
+        members.putAll(report);
+        return members;
+      };
+      return call.plan().step().isPop()
+          ? CompletableFuture.completedStage(Responses.small(tree))
+          : responses.of(tree, call.isSlowToEncode(result), call.operation().isWrite());
+    });
   }
 }

@@ -18,8 +18,7 @@ final class Routes {
 
   Routes(NodeSettings settings, Names names, Watches watches, NodeClock clock, LimitCounts limits) {
     Deliveries deliveries = new Deliveries(settings.defaultSyncTimeout());
-    // Base64 and escapes make a value larger, and the largest value must remain readable.
-    Responses responses = new Responses(2 * settings.limits().requestBytes(), limits);
+    Responses responses = new Responses(settings.limits().requestBytes(), limits);
     int maxBatch = settings.sessions().unanswered();
     all.addAll(new CrdtRoutes(names, deliveries, responses, clock).routes());
     all.add(new BatchRoute(maxBatch, names, deliveries, responses, clock).route());

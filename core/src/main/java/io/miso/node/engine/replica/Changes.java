@@ -20,6 +20,7 @@ import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.Outcome.Done;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
@@ -63,6 +64,7 @@ public final class Changes {
   private final TimedChange.Context context;
 
   private final TimedChange<?> change;
+  private final PoppedBytes popped = new PoppedBytes();
   private @Nullable ReplicaId replica;
 
   /** True after the first of several steps was applied. A primary that begins to move applies the others too, because only whole calls follow it. */
@@ -298,9 +300,23 @@ public final class Changes {
         : inView(refused, view -> view.change(update), StepResult::of);
   }
 
+  private StepResult pop(Update update, PopLimit limit, PoppedBytes earlier) {
+    // The result of a pop depends only on the state before it.
+    Refused refused = UpdateRules.accepts(state(), update)
+        ? earlier.admit(StepResult.after(update, visible(), visible()), limit)
+        : null;
+    return refused == null ? change(update) : StepResult.of(refused);
+  }
+
   public StepResult perform(Step step) {
+    return perform(step, popped);
+  }
+
+  /** Performs a step of a call that may also pop from other replicas. */
+  public StepResult perform(Step step, PoppedBytes earlier) {
     if (step instanceof Step.Change update) {
-      return change(update.update());
+      PopLimit limit = update.popLimit();
+      return limit == null ? change(update.update()) : pop(update.update(), limit, earlier);
     }
     if (step instanceof Step.Impossible impossible) {
       return StepResult.of(impossible.refused());

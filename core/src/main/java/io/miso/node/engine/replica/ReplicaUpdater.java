@@ -244,7 +244,10 @@ public final class ReplicaUpdater {
 
   /** Performs steps. If the request was performed before, returns its recorded results instead. */
   List<StepResult> perform(List<Step> steps, @Nullable SessionRequest request) {
-    if (request == null && steps.size() == 1 && steps.get(0) instanceof Step.Change only) {
+    if (request == null
+        && steps.size() == 1
+        && steps.get(0) instanceof Step.Change only
+        && only.popLimit() == null) {
       return List.of(change(only.update()));
     }
     List<StepResult> recorded = request == null

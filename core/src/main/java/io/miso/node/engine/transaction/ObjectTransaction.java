@@ -11,6 +11,7 @@ import io.miso.node.engine.object.Replica;
 import io.miso.node.engine.object.Request;
 import io.miso.node.engine.replica.Changes;
 import io.miso.node.engine.replica.Operation;
+import io.miso.node.engine.replica.PoppedBytes;
 import io.miso.node.engine.replica.SessionRecords;
 import io.miso.node.engine.table.Durability;
 import io.miso.node.engine.transaction.UncommittedChanges.Part;
@@ -49,6 +50,7 @@ public final class ObjectTransaction implements Transaction {
   /** The updates of each bounded counter, including refused ones, which may succeed with more rights. */
   private final Map<Changes, Attempts> attempts = new LinkedHashMap<>();
 
+  private final PoppedBytes popped = new PoppedBytes();
   private Runnable atCommit = () -> {};
   private boolean open = true;
 
@@ -128,10 +130,10 @@ public final class ObjectTransaction implements Transaction {
     }
     dependsOnUnsaved |= step instanceof Step.Require && part.replica.isUnsaved();
     boolean wasLive = part.changes.visible().isLive();
-    StepResult result = part.changes.perform(
-        FencingTokens.isAcquisition(name, type, step)
-            ? object.scope().fencingTokens().next((GCounter) part.changes.visible())
-            : step);
+    Step effective = FencingTokens.isAcquisition(name, type, step)
+        ? object.scope().fencingTokens().next((GCounter) part.changes.visible())
+        : step;
+    StepResult result = part.changes.perform(effective, popped);
     changes.count(wasLive, part.changes);
     return result;
   }

@@ -9,6 +9,7 @@ import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.engine.read.Reads;
 import io.miso.node.operation.OperationResult;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.StepResult;
 import io.miso.node.settings.Limit;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.function.IntPredicate;
 import java.util.function.ToIntFunction;
 
 /**
@@ -162,12 +164,13 @@ public final class FrameRoom {
    * Fits results into one frame, replacing the largest with refusals until the others fit. It reads each result once, and keeps only those that fit.
    *
    * @param besides the bytes that accompany the results
+   * @param isPop selects the results of pops by index. They are replaced only if a primary of release 0.5 has ignored their {@link PopLimit}.
    */
-  public List<Result> fitting(List<Result> results, int besides) {
+  public List<Result> fitting(List<Result> results, int besides, IntPredicate isPop) {
     List<Result> fitting = new ArrayList<>(results.size());
     long bytes = (long) FRAMING_BYTES + besides;
     PriorityQueue<Integer> largest = new PriorityQueue<>(
-        Comparator.comparingInt((Integer i) -> fitting.get(i).getSerializedSize())
+        Comparator.comparingLong((Integer i) -> dropOrder(fitting.get(i), isPop.test(i)))
             .reversed());
     for (Result result : results) {
       Result next = isTooDeep(result) ? tooDeep() : result;
@@ -195,15 +198,22 @@ public final class FrameRoom {
             .build();
   }
 
-  public Delivered fitting(Delivered delivered) {
+  /** Returns the report, or a refusal if it does not fit beside so many other bytes. */
+  public Delivered fitting(Delivered delivered, long besides) {
     int bytes = delivered.getSerializedSize();
-    return bytes + FRAMING_BYTES <= mostBytes
+    return bytes + besides + FRAMING_BYTES <= mostBytes
         ? delivered
         : Delivered.newBuilder()
             .setCrdt(delivered.getCrdt())
             .setNumber(delivered.getNumber())
             .setRefusal(tooLarge(bytes))
             .build();
+  }
+
+  /** Orders results by size, but puts those that exceed their reserve above all pops. */
+  private static long dropOrder(Result result, boolean isPop) {
+    long bytes = (long) result.getSerializedSize() + RESULT_BYTES;
+    return !isPop && bytes > PopLimit.RESULT_BYTES ? Integer.MAX_VALUE + bytes : bytes;
   }
 
   private boolean isTooDeep(Result result) {

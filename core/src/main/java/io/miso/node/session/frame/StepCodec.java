@@ -25,6 +25,7 @@ import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.Outcome.Refused;
+import io.miso.node.operation.PopLimit;
 import io.miso.node.operation.Question;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.SyncResult;
@@ -55,19 +56,19 @@ public final class StepCodec {
     return group.getAdditionsCount() + group.getOperationsCount();
   }
 
-  public static List<Step> steps(Group group) {
+  public static List<Step> steps(Group group, PopLimit limit) {
     if (count(group) == 1) {
       return List.of(
           group.getAdditionsCount() == 1
               ? addition(group.getAdditions(0))
-              : step(group.getOperations(0)));
+              : limit.applyTo(step(group.getOperations(0))));
     }
     List<Step> steps = new ArrayList<>(count(group));
     for (int i = 0; i < group.getAdditionsCount(); i++) {
       steps.add(addition(group.getAdditions(i)));
     }
     for (Operation operation : group.getOperationsList()) {
-      steps.add(step(operation));
+      steps.add(limit.applyTo(step(operation)));
     }
     return steps;
   }
