@@ -33,9 +33,9 @@ record Responses(long requestBytes, LimitCounts refusals) {
         () -> ok(JsonWriter.line(tree, maxBytes()).orElseThrow(() -> tooLarge(isApplied))), isSlow);
   }
 
-  /** Returns the limit for the pops among the operations of one request. It replaces the limit of the response, which escapes could exceed. */
+  /** Returns the limit for the pops among the operations of one request. It ignores escapes, so their response can be larger. */
   PopLimit popLimit(int operations) {
-    return PopLimit.ofAll(requestBytes, operations);
+    return PopLimit.ofAll(maxBytes(), operations);
   }
 
   /** Like {@link #of}, but never fails for its size: a tree that is too large is replaced by one of bounded size. */

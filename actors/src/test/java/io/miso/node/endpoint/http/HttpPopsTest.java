@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class HttpPopsTest {
   @RegisterExtension
   static final HttpNode NODE =
-      new HttpNode("limits { value-bytes = 50 KiB, request-bytes = 100 KiB }");
+      new HttpNode("limits { value-bytes = 50 KiB, request-bytes = 70 KiB }");
 
   private static final String JOB = "x".repeat(40_000);
   private static final String POP = "{'type':'List','name':'jobs','op':'popFront'}";
@@ -47,10 +47,10 @@ final class HttpPopsTest {
     push("many", Value.of(JOB), 6);
 
     assertThat(batch("many", times(6, POP)).body())
-        .contains("limit-exceeded", "'status':409", "'field':'operations[2]'", "'applied':false");
-    for (int i = 0; i < 3; i++) {
-      assertThat(batch("many", times(2, POP)).body())
-          .isEqualTo("{'results':[" + times(2, "{'value':'" + JOB + "'}") + "]}");
+        .contains("limit-exceeded", "'status':409", "'field':'operations[3]'", "'applied':false");
+    for (int i = 0; i < 2; i++) {
+      assertThat(batch("many", times(3, POP)).body())
+          .isEqualTo("{'results':[" + times(3, "{'value':'" + JOB + "'}") + "]}");
     }
   }
 
@@ -75,10 +75,15 @@ final class HttpPopsTest {
 
   @Test
   void elementThatExceedsTheLimitAlone_stays() {
-    push("one", Value.array(List.of(Value.of("€".repeat(40_000)))), 1);
+    push("one", Value.array(List.of(Value.of("€".repeat(49_000)))), 1);
 
     assertThat(NODE.post("one/-/List/jobs/popFront", "").body())
         .contains("limit-exceeded", "'applied':false");
-    assertThat(NODE.get("one/-/List/jobs").body()).contains("'size':1");
+    assertThat(NODE.node()
+            .operations()
+            .lookup(ObjectKey.defaultOf("one"), "jobs")
+            .toCompletableFuture()
+            .join())
+        .hasValueSatisfying(list -> assertThat(list.entryCount()).isOne());
   }
 }

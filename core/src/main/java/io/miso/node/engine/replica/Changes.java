@@ -64,7 +64,7 @@ public final class Changes {
   private final TimedChange.Context context;
 
   private final TimedChange<?> change;
-  private final PoppedBytes popped = new PoppedBytes();
+  private @Nullable PoppedBytes popped;
   private @Nullable ReplicaId replica;
 
   /** True after the first of several steps was applied. A primary that begins to move applies the others too, because only whole calls follow it. */
@@ -300,23 +300,26 @@ public final class Changes {
         : inView(refused, view -> view.change(update), StepResult::of);
   }
 
-  private StepResult pop(Update update, PopLimit limit, PoppedBytes earlier) {
+  private StepResult pop(Update update, PopLimit limit, @Nullable PoppedBytes shared) {
+    if (popped == null) {
+      popped = shared == null ? new PoppedBytes() : shared;
+    }
     // The result of a pop depends only on the state before it.
     Refused refused = UpdateRules.accepts(state(), update)
-        ? earlier.admit(StepResult.after(update, visible(), visible()), limit)
+        ? popped.admit(StepResult.after(update, visible(), visible()), limit)
         : null;
     return refused == null ? change(update) : StepResult.of(refused);
   }
 
   public StepResult perform(Step step) {
-    return perform(step, popped);
+    return perform(step, null);
   }
 
-  /** Performs a step of a call that may also pop from other replicas. */
-  public StepResult perform(Step step, PoppedBytes earlier) {
+  /** @param shared counts the pops of a call that uses several replicas; null if it uses only this one */
+  public StepResult perform(Step step, @Nullable PoppedBytes shared) {
     if (step instanceof Step.Change update) {
       PopLimit limit = update.popLimit();
-      return limit == null ? change(update.update()) : pop(update.update(), limit, earlier);
+      return limit == null ? change(update.update()) : pop(update.update(), limit, shared);
     }
     if (step instanceof Step.Impossible impossible) {
       return StepResult.of(impossible.refused());
