@@ -587,6 +587,19 @@ def test_the_order_of_java_is_found_together_with_other_differences(node: miso.M
     assert_found(node.stateful_object(), NewerAlert, value, stored)
 
 
+class SparseAlert(TypedDict):
+    levels: frozenset[Level]
+    author: NotRequired[str]
+
+
+def test_the_order_of_java_is_found_together_with_nulls_and_offsets(node: miso.Miso) -> None:
+    shop, levels = node.stateful_object(), ["LOW", "MEDIUM", "HIGH"]
+    sparse = SparseAlert(levels=frozenset(Level))
+    assert_found(shop, SparseAlert, sparse, {"levels": levels, "author": None})
+    stored = {"levels": levels, "at": "2027-01-02T13:00+05:00", "muted": None}
+    assert_found(shop, NewerAlert, NewerAlert(frozenset(Level), AT), stored)
+
+
 def test_a_set_of_records_is_found_in_the_order_of_their_enum_sets(node: miso.Miso) -> None:
     value = {Alert(frozenset({Level.MEDIUM, Level.HIGH})), Alert(frozenset({Level.LOW}))}
     stored = [{"levels": ["LOW"]}, {"levels": ["MEDIUM", "HIGH"]}]

@@ -184,6 +184,10 @@ class Planned[T](Ask[T]):
         #: Applied to each step, for example to add a TTL.
         self.adjustments: list[Callable[[Ask[Any]], None]] = []
 
+    @property
+    def is_looking_up(self) -> bool:
+        return self._plan is not None
+
     def next_lookups(self, finds_variants: bool) -> list[Ask[Any]]:
         """Returns no lookups once the steps are known, or a lookup has failed."""
         if self._plan is None:
@@ -429,21 +433,21 @@ class Place:
 
         An earlier operation of a batch or pipeline may add the current form.
         """
-        current = forms.current()
-        if not forms.variants:
-            found = yield from self._present(forms.known())
-            return distinct([*found, current])
+        searches = [self._search(each) for each in forms.orders() if each.variants]
+        found = yield from self._present(forms.undescribed(), *searches)
+        results = [search.result() for search in searches]
+        if any(told.HasField("flag") for told in results):  # release 0.5 ignores the variants
+            found = forms.confirmed((yield from self._present(forms.guesses())))
+        variants = (decode(form) for told in results for form in told.values.elements)
+        return distinct([*forms.confirmed(variants), *found, forms.current()])
+
+    def _search(self, forms: Forms) -> Ask[wire.Result]:
         read = wire.Read(
-            contains=encode(forms.root.assemble() if forms.dropped else current),
+            contains=encode(forms.root.assemble()),
             variants=forms.variants,
             more_variants=forms.more_variants,
         )
-        search: Ask[wire.Result] = self._read(read, itself, _VALUES + _FLAG)
-        found = yield from self._present(forms.read, search)
-        if search.result().HasField("flag"):  # a node of release 0.5 ignores the variants
-            found = forms.confirmed((yield from self._present(forms.guesses())))
-        variants = forms.confirmed(map(decode, search.result().values.elements))
-        return distinct([*variants, *found, current])
+        return self._read(read, itself, _VALUES + _FLAG)
 
     def _present(self, forms: list[Plain], *other_lookups: Ask[Any]) -> Plan[list[Plain]]:
         if self.kind is SORTED_SET:
@@ -486,7 +490,7 @@ class Place:
             return Planned(self.crdt, self._plan(make, forms, every_form=False))
         variants = wire.Operation(variants=forms.variants, more_variants=forms.more_variants)
         ask = make(self, element, variants.SerializeToString())
-        shortcut = None if forms.read or ask.is_planned else ask
+        shortcut = None if forms.read or forms.reordered or ask.is_planned else ask
         return Planned(self.crdt, self._plan(make, forms, every_form=False), shortcut)
 
     def _plan[T](

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from codecs import utf_16_be_encode
 from collections.abc import Callable, Container, Iterable, Sequence
-from copy import deepcopy
+from copy import copy, deepcopy
 from itertools import chain, combinations, product
 from typing import Any
 
@@ -108,7 +108,7 @@ class Part:
 class Forms:
     """The forms of an encoded value. They do not change if the caller changes its value."""
 
-    __slots__ = ("_is_same", "dropped", "more_variants", "read", "root", "variants")
+    __slots__ = ("_is_same", "dropped", "more_variants", "read", "reordered", "root", "variants")
 
     def __init__(
         self, root: Part, read: list[Any], dropped: set[Part], is_same: Callable[[Any], bool]
@@ -118,8 +118,10 @@ class Forms:
         #: The null members of the root that the current form lacks.
         self.dropped = dropped
         self._is_same = is_same
-        #: The other forms from which this value was decoded, and those with Java's enum order.
+        #: The other forms from which this value was decoded.
         self.read = read
+        #: The forms with Java's order of enum members, if that is another one.
+        self.reordered: Forms | None = None
         bits = [part.bits for part in root.flat()]
         #: As ``Operation.variants``; empty if all forms are known.
         self.variants = _hex_digits([each & 0xF for each in bits])
@@ -133,15 +135,26 @@ class Forms:
         """Returns the current form, and then those of :attr:`read`."""
         return [self.current(), *self.read]
 
+    def orders(self) -> list[Forms]:
+        """Returns the forms that each take one search."""
+        return [self, self.reordered] if self.reordered else [self]
+
+    def undescribed(self) -> list[Any]:
+        """Returns the known forms of all orders that no search for variants finds."""
+        lists = (each.read if each.variants else each.known() for each in self.orders())
+        return list(chain(*lists))
+
     def is_single_without_nulls(self) -> bool:
         """Returns True if the value has no other forms than those with dropped nulls."""
-        return not self.read and all(p in self.dropped for p in self.root.flat() if p.bits)
+        varying = (part for part in self.root.flat() if part.bits)
+        return not self.read and not self.reordered and self.dropped.issuperset(varying)
 
     def is_variant(self, stored: Any) -> bool:
-        return self.root.matches(stored) and self._is_confirmed(stored)
+        is_match = any(each.root.matches(stored) for each in self.orders())
+        return is_match and self._is_confirmed(stored)
 
     def confirmed(self, found: Iterable[Any]) -> list[Any]:
-        """Returns those variants of the root that have this value, the current form first."""
+        """Returns those variants that have this value, the current form first."""
         if not self.dropped:
             return list(found)
         known = [identity(form) for form in self.known()]
@@ -154,23 +167,27 @@ class Forms:
 
     def likely(self) -> list[Any]:
         """Adds the likeliest variants. These have no dropped nulls, so a caller may store them."""
-        return self._with_variants([self.dropped])
+        return distinct(chain(*(each._with_variants([each.dropped]) for each in self.orders())))
 
     def guesses(self) -> list[Any]:
         """Also adds those with the dropped nulls, for a caller that cannot let the node search.
 
         It must confirm those that it finds.
         """
-        return self._with_variants([self.dropped, set()] if self.dropped else [set()])
+        lists = (
+            each._with_variants([each.dropped, set()] if each.dropped else [set()])
+            for each in self.orders()
+        )
+        return distinct(chain(*lists))
 
-    def _with_variants(self, selections: list[set[Part]]) -> list[Any]:
+    def _with_variants(self, selections: list[set[Part]]) -> Iterable[Any]:
         """Appends the variants that lack each selection of members to the known forms."""
         times = (None, _older_java, _older_typescript)
         variants = (
             self.root.assemble(selection | omitted, time)
             for selection, omitted, time in product(selections, self._omissions(), times)
         )
-        return distinct(chain(self.known(), variants))
+        return chain(self.known(), variants)
 
     def _omissions(self) -> list[set[Part]]:
         """Returns all subsets of a few members; of more, none, all, single ones and the nulls."""
@@ -184,7 +201,9 @@ class Forms:
 def in_declaration_order(plain: Any) -> Any:
     """Returns a copy in which sets of enum members have the order in which Java stores them."""
     if isinstance(plain, dict):
-        return {name: in_declaration_order(member) for name, member in plain.items()}
+        members = copy(plain)  # keeps the absent fields of a record
+        members.update({name: in_declaration_order(member) for name, member in plain.items()})
+        return members
     if not isinstance(plain, (list, tuple)):
         return bytes(plain) if isinstance(plain, (bytearray, memoryview)) else plain
     items = [in_declaration_order(item) for item in plain]

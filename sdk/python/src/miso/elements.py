@@ -145,15 +145,13 @@ class _DerivedType(ElementType[Any]):
         def is_same(form: Plain) -> bool:
             return identity(self._reread_guess(form)) == key
 
-        others = self._seen.of(key)
+        forms = self._described(root, list(self._seen.of(key).values()), is_same)
         if any(isinstance(part.value, EnumName) for part in root.flat()):
             declared = in_declaration_order(plain)
             # In a union, the other order may read as a list.
             if identity(declared) != key and is_same(_copied(declared)):
-                for form in self._described(Part(declared), [], is_same).likely():
-                    others.setdefault(identity(form), form)
-        forms = self._described(root, list(others.values()), is_same)
-        return forms if forms.variants or forms.read else None
+                forms.reordered = self._described(Part(declared), [], is_same)
+        return forms if forms.variants or forms.read or forms.reordered else None
 
     def _described(self, root: Part, others: list[Any], is_same: Callable[[Plain], bool]) -> Forms:
         """Marks the parts whose stored form may differ."""

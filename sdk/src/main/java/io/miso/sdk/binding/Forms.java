@@ -108,29 +108,43 @@ public record Forms(
     return dropped == null || known.contains(found) || dropped.isSameValue().test(found);
   }
 
+  /** Returns these forms without the reordered ones, and then those. Each takes one search. */
+  public List<Forms> orders() {
+    return reordered.isEmpty()
+        ? List.of(this)
+        : Stream.concat(Stream.of(new Forms(known, variants, dropped)), reordered.stream())
+            .toList();
+  }
+
   public boolean isSingle() {
     return known.size() == 1 && variants.isEmpty() && reordered.isEmpty();
   }
 
   /** Returns the known forms and the likeliest variants. These have no dropped nulls, so a caller may store them. */
   public List<Element> likely() {
-    return withVariants(Stream.of(this::isDropped)).toList();
+    return orders().stream()
+        .flatMap(order -> order.withVariants(Stream.of(order::isDropped)))
+        .distinct()
+        .toList();
   }
 
   /**
    * Returns the {@link #likely} forms, and then those with the dropped nulls, for a caller that cannot let the node search. It must {@linkplain #isConfirmed confirm} those that it finds.
    */
   public Stream<Element> guesses() {
-    return withVariants(
-        dropped == null ? Stream.of(part -> false) : Stream.of(this::isDropped, part -> false));
+    return orders().stream()
+        .flatMap(order -> order.withVariants(
+            order.dropped == null
+                ? Stream.of(part -> false)
+                : Stream.of(order::isDropped, part -> false)))
+        .distinct();
   }
 
-  /** Lazily appends to the known forms the variants that lack each selection of parts, and the reordered forms. */
+  /** Lazily appends to the known forms the variants that lack each selection of parts. */
   private Stream<Element> withVariants(Stream<Predicate<ElementPart>> selections) {
-    Stream<Element> others = Stream.concat(
-        variants.isEmpty() ? Stream.empty() : selections.flatMap(this::variantsWithout),
-        reordered.stream().flatMap(Forms::guesses));
-    return Stream.concat(known.stream(), others).distinct();
+    return Stream.concat(
+        known.stream(),
+        variants.isEmpty() ? Stream.empty() : selections.flatMap(this::variantsWithout));
   }
 
   private Stream<Element> variantsWithout(Predicate<ElementPart> selection) {

@@ -209,7 +209,8 @@ public final class Jackson3Elements {
     }
 
     @Override
-    public Map<String, List<String>> propertiesOf(E value) {
+    public Layout layoutOf(E value) {
+      Set<String> sets = new HashSet<>();
       Map<String, List<String>> properties = new HashMap<>();
       try (JsonGenerator observer = new Observer() {
         @Override
@@ -222,6 +223,15 @@ public final class Jackson3Elements {
         public JsonGenerator writeEndObject() {
           observe();
           return super.writeEndObject();
+        }
+
+        @Override
+        public JsonGenerator writeEndArray() {
+          TokenStreamContext array = streamWriteContext();
+          if (array.currentValue() instanceof Set<?> && array.getEntryCount() > 1) {
+            sets.add(pointerOf(array).toString());
+          }
+          return super.writeEndArray();
         }
 
         /** Keeps the first source of an object, because each unwrapped bean replaces it. */
@@ -237,7 +247,7 @@ public final class Jackson3Elements {
       }) {
         writer.writeValue(observer, value);
       }
-      return properties;
+      return new Layout(properties, sets);
     }
 
     /** The parent's {@code pathAsPointer} omits the name of a member whose value has begun. */

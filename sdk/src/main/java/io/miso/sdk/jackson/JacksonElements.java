@@ -222,7 +222,8 @@ public final class JacksonElements {
     }
 
     @Override
-    public Map<String, List<String>> propertiesOf(E value) {
+    public Layout layoutOf(E value) {
+      Set<String> sets = new HashSet<>();
       Map<String, List<String>> properties = new HashMap<>();
       try (JsonGenerator observer = new Observer(mapper) {
         @Override
@@ -235,6 +236,15 @@ public final class JacksonElements {
         public void writeEndObject() throws IOException {
           observe();
           super.writeEndObject();
+        }
+
+        @Override
+        public void writeEndArray() throws IOException {
+          JsonStreamContext array = getOutputContext();
+          if (array.getCurrentValue() instanceof Set<?> && array.getEntryCount() > 1) {
+            sets.add(array.getParent().pathAsPointer().toString());
+          }
+          super.writeEndArray();
         }
 
         /** Keeps the first source of an object, because each unwrapped bean replaces it. */
@@ -252,7 +262,7 @@ public final class JacksonElements {
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }
-      return properties;
+      return new Layout(properties, sets);
     }
 
     private List<String> namesOf(Class<?> bean) {

@@ -27,8 +27,18 @@ interface MappedCodec<E> extends ElementType<E> {
   /** See {@link PartEncoder#shapesOf}. The value must be one that {@link #encode} accepts. */
   Map<String, String> shapesOf(E value);
 
-  /** Returns the names of the properties of each record or bean within a value, by its JSON pointer. The value must be one that {@link #encode} accepts. */
-  Map<String, List<String>> propertiesOf(E value);
+  /** The value must be one that {@link #encode} accepts. */
+  Layout layoutOf(E value);
+
+  /**
+   * What the encoding of a value does not show, by JSON pointers.
+   *
+   * @param properties the names of the properties of each record or bean
+   * @param sets the arrays that are sets with several items
+   */
+  record Layout(Map<String, List<String>> properties, Set<String> sets) {
+    static final Layout NONE = new Layout(Map.of(), Set.of());
+  }
 
   /**
    * Returns the shape of the JSON array that an object is serialized as, or null if it needs none.

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -134,10 +135,15 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     List<ElementPart> parts = ElementPart.allOf(encoding);
     List<Element> known = new ArrayList<>(List.of(encoding));
     int[] bits = new int[parts.size()];
-    List<ElementPart> optional = defaults.optional(encoding, parts, this::reread);
+    MappedCodec.Layout layout = layoutOf(value, encoding);
+    List<Element> orders = otherOrders(value, encoding, layout.sets());
+    Function<Element, Optional<Element>> reread =
+        form -> reread(form).map(read -> isReordered(read, encoding, orders) ? encoding : read);
+    Predicate<Element> isSame = form -> reread.apply(form).equals(Optional.of(encoding));
+    List<ElementPart> optional = defaults.optional(encoding, parts, reread);
     optional.forEach(member -> bits[member.index()] = Forms.OPTIONAL);
     defaults
-        .nullable(encoding, parts, optional, form -> isFormOf(encoding, form))
+        .nullable(encoding, parts, optional, isSame)
         .forEach(member -> bits[member.index()] |= Forms.NULL);
     if (parts.stream().anyMatch(part -> Times.looksLikeUtc(part.value()))) {
       markTimes(value, encoding, parts, bits).ifPresent(known::add);
@@ -148,56 +154,62 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
       seen.sourceOf(value, encoding).ifPresent(known::add);
       read.stream().filter(form -> isFormOf(encoding, form)).forEach(known::add);
     }
-    Forms forms = new Forms(
+    Optional<Element> completed = layout.properties().isEmpty()
+        ? Optional.empty()
+        : AbsentMembers.asNulls(encoding, layout.properties());
+    Forms forms = described(
         known.size() == 1 ? known : known.stream().distinct().toList(),
-        Forms.Variants.of(bits),
-        null,
-        otherOrders(value, encoding, parts).stream()
-            .map(other -> withVariants(other, parts, bits))
-            .toList());
-    Map<String, List<String>> declared =
-        encoding instanceof Element.Json || encoding instanceof Element.Array
-            ? propertiesOf(value)
-            : Map.of();
-    return declared.isEmpty()
-        ? forms
-        : AbsentMembers.asNulls(encoding, declared)
-            .map(completed -> withDroppedNulls(forms, parts, bits, ElementPart.allOf(completed)))
-            .orElse(forms);
+        parts,
+        bits,
+        completed,
+        isSame);
+    if (orders.isEmpty()) {
+      return forms;
+    }
+    List<Forms> reordered = new ArrayList<>();
+    for (Element other : orders) {
+      List<ElementPart> otherParts = ElementPart.allOf(other);
+      reordered.add(described(
+          List.of(other),
+          otherParts,
+          bitsOf(otherParts, parts, bits),
+          completed.map(model -> AbsentMembers.asNullsLike(other, model)),
+          isSame));
+    }
+    return new Forms(forms.known(), forms.variants(), forms.dropped(), reordered);
   }
 
   /** Release 0.5 stored each set in its iteration order, and Python sorts each one. */
-  private List<Element> otherOrders(E value, Element encoding, List<ElementPart> parts) {
-    List<List<?>> arrays = parts.stream()
-        .<List<?>>map(part -> part.value() instanceof List<?> items ? items : List.of())
-        .filter(items -> items.size() > 1)
-        .toList();
-    if (arrays.isEmpty()) {
+  private List<Element> otherOrders(E value, Element encoding, Set<String> sets) {
+    if (sets.isEmpty()) {
       return List.of();
     }
     try {
-      Element sorted = arrays.stream().allMatch(SortedForm::isSorted)
-          ? encoding
-          : SortedForm.of(encoding, codec.shapesOf(value));
-      return Stream.of(legacy == null ? encoding : codec.encodeUnsorted(value), sorted)
+      return Stream.of(
+              legacy == null ? encoding : codec.encodeUnsorted(value),
+              SortedForm.of(encoding, sets))
           .filter(other -> !other.equals(encoding))
           .distinct()
           .toList();
     } catch (RuntimeException unobservable) {
-      return List.of(); // as in propertiesOf, the call only misses these forms
+      return List.of(); // as in layoutOf, the call only misses these forms
     }
   }
 
+  /** Returns true if some order of the value reads as this other element. A reader may keep the stored order of a set, or lose it. */
+  private boolean isReordered(Element read, Element encoding, List<Element> orders) {
+    return !orders.isEmpty()
+        && !read.equals(encoding)
+        && (isFormOf(read, encoding) || orders.stream().anyMatch(other -> isFormOf(read, other)));
+  }
+
   /** Gives each part of a reordered element the bits that all equal parts at its path have. */
-  private static Forms withVariants(Element reordered, List<ElementPart> parts, int[] bits) {
+  private static int[] bitsOf(List<ElementPart> reordered, List<ElementPart> parts, int[] bits) {
     Map<Key, Integer> shared = new HashMap<>();
     parts.forEach(part -> shared.merge(Key.of(part), bits[part.index()], (a, b) -> a & b));
-    return new Forms(
-        List.of(reordered),
-        Forms.Variants.of(ElementPart.allOf(reordered).stream()
-            .mapToInt(part -> shared.getOrDefault(Key.of(part), 0))
-            .toArray()),
-        null);
+    return reordered.stream()
+        .mapToInt(part -> shared.getOrDefault(Key.of(part), 0))
+        .toArray();
   }
 
   private record Key(int depth, String path, @Nullable Object value) {
@@ -206,20 +218,35 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
     }
   }
 
-  private Map<String, List<String>> propertiesOf(E value) {
+  private MappedCodec.Layout layoutOf(E value, Element encoding) {
     try {
-      return codec.propertiesOf(value);
+      return encoding instanceof Element.Json || encoding instanceof Element.Array
+          ? codec.layoutOf(value)
+          : MappedCodec.Layout.NONE;
     } catch (RuntimeException unobservable) {
       // A user's serializer may refuse another generator, or a second run. The value has been
-      // encoded, so the call proceeds, and only misses the forms with dropped nulls.
-      return Map.of();
+      // encoded, so the call proceeds, and only misses the forms with dropped nulls or other
+      // orders.
+      return MappedCodec.Layout.NONE;
     }
   }
 
-  /** @param completed the parts of the current form, with a null added for each absent member */
-  private Forms withDroppedNulls(
-      Forms forms, List<ElementPart> parts, int[] bits, List<ElementPart> completed) {
-    Predicate<Element> isSame = form -> isFormOf(forms.current(), form);
+  /**
+   * Describes the forms of one order.
+   *
+   * @param withNulls the first known form, with a null for each absent member if it has any
+   */
+  private Forms described(
+      List<Element> known,
+      List<ElementPart> parts,
+      int[] bits,
+      Optional<Element> withNulls,
+      Predicate<Element> isSame) {
+    Forms forms = new Forms(known, Forms.Variants.of(bits), null);
+    if (withNulls.isEmpty()) {
+      return forms;
+    }
+    List<ElementPart> completed = ElementPart.allOf(withNulls.get());
     List<ElementPart> added = new ArrayList<>();
     int[] completedBits = new int[completed.size()];
     for (ElementPart part : completed) {
@@ -247,8 +274,7 @@ final class MappedType<E> implements EvolvingType<E>, PartEncoder<E> {
         new Forms.DroppedNulls(
             ElementPart.assemble(completed, isKept, (part, text) -> text),
             part -> isAdded.test(searched.get(part.index())),
-            isSame),
-        forms.reordered());
+            isSame));
   }
 
   /** Sets the bits of the times. Returns a form of release 0.5 if the bits cannot describe it. */

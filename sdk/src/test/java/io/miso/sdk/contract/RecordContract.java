@@ -16,6 +16,7 @@ import io.miso.sdk.LWWRegister;
 import io.miso.sdk.MapValue;
 import io.miso.sdk.MaxRegister;
 import io.miso.sdk.MinRegister;
+import io.miso.sdk.Miso;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.ORMap;
 import io.miso.sdk.ORSet;
@@ -25,6 +26,7 @@ import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Watch;
 import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Forms;
+import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.TimeField;
 import io.miso.sdk.jackson.Jackson3Elements;
 import io.miso.sdk.jackson.JacksonElements;
@@ -49,6 +51,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -212,6 +215,60 @@ interface RecordContract {
       typed.remove(shift);
       assertThat(raw.size()).isZero();
     }
+  }
+
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Rota(
+      Set<DayOfWeek> days,
+      @Nullable String author,
+      @Nullable String note) {}
+
+  @Test
+  default void setInAnotherOrder_isFoundTogetherWithNullsThatTheMapperOmits() {
+    record Plan(Set<Rota> rotas) {}
+    @SuppressWarnings("NonApiType") // it is read in the stored order
+    record OrderedPlan(LinkedHashSet<Rota> rotas) {}
+    Set<DayOfWeek> days = EnumSet.of(DayOfWeek.MONDAY, DayOfWeek.FRIDAY);
+    LinkedHashSet<Rota> rotas =
+        new LinkedHashSet<>(List.of(new Rota(days, null, "late"), new Rota(days, "Ann", null)));
+
+    findInTheOrderOfPython(Plan.class, new Plan(rotas));
+    findInTheOrderOfPython(OrderedPlan.class, new OrderedPlan(rotas));
+  }
+
+  private <P> void findInTheOrderOfPython(Class<P> of, P plan) {
+    List<String> names = List.of("FRIDAY", "MONDAY");
+    Map<String, @Nullable Object> first = new HashMap<>(Map.of("days", names, "author", "Ann"));
+    Map<String, @Nullable Object> second = new HashMap<>(Map.of("days", names, "note", "late"));
+    first.put("note", null);
+    second.put("author", null);
+    ORSet<Element> raw = pair().objectHere().getORSet("plans", ElementType.ELEMENT);
+
+    for (Miso miso : List.of(pair().here(), WithoutVariants.over(pair().here()))) {
+      for (ElementType<P> type : List.of(JacksonElements.of(of), Jackson3Elements.of(of))) {
+        raw.add(Element.ofObject(Map.of("rotas", List.of(first, second))));
+        ORSet<P> typed = miso.statefulObject().getORSet("plans", type);
+        assertThat(typed.addIfAbsent(plan)).isFalse();
+        typed.remove(plan);
+        assertThat(raw.size()).isZero();
+        assertThat(EvolvingType.formsOf(type, plan).likely())
+            .noneMatch(form -> form.toString().contains("null"));
+      }
+    }
+  }
+
+  @Test
+  default void nodeThatIgnoresVariants_isAskedForAReorderedFormOnce() {
+    record Week(Set<DayOfWeek> days, int added) {}
+    List<Op> sent = new CopyOnWriteArrayList<>();
+    Element reordered = Element.ofObject(Map.of("days", List.of("FRIDAY", "MONDAY")));
+
+    assertThat(WithoutVariants.over(pair().here(), sent::add)
+            .statefulObject()
+            .getORSet("weeks", JacksonElements.of(Week.class))
+            .contains(new Week(EnumSet.of(DayOfWeek.MONDAY, DayOfWeek.FRIDAY), 0)))
+        .isFalse();
+    assertThat(sent).containsOnlyOnce(new Op.Read(List.of(), new Op.What.Contains(reordered)));
   }
 
   @Test

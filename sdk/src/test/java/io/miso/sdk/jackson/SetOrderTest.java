@@ -152,6 +152,27 @@ final class SetOrderTest {
             Map.of("open", Map.of("a/b", List.of("FRIDAY", "MONDAY")), "names", week.names())));
   }
 
+  static final class Counted {
+    int serializations;
+
+    public List<String> getNames() {
+      serializations++;
+      return List.of("z", "a");
+    }
+
+    public void setNames(List<String> ignored) {}
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void recordWithoutASet_isSerializedOnlyForItsEncodingAndItsLayout(Jackson jackson) {
+    Counted value = new Counted();
+
+    assertThat(EvolvingType.formsOf(jackson.of(Counted.class), value).reordered())
+        .isEmpty();
+    assertThat(value.serializations).isEqualTo(2);
+  }
+
   @ParameterizedTest
   @EnumSource
   void typeIdsOfItems_andCycles_survive(Jackson jackson) {

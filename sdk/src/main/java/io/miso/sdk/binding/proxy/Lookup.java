@@ -53,11 +53,10 @@ final class Lookup {
   }
 
   private static CompletionStage<List<Element>> search(Place place, Forms forms) {
-    CompletionStage<List<Element>> found = searchInOrder(place, forms);
-    for (Forms other : forms.reordered()) {
-      found = found.thenCombine(searchInOrder(place, other), Lookup::union);
-    }
-    return found;
+    return forms.orders().stream()
+        .map(order -> searchInOrder(place, order))
+        .reduce((first, second) -> first.thenCombine(second, Lookup::union))
+        .orElseThrow();
   }
 
   private static CompletionStage<List<Element>> searchInOrder(Place place, Forms forms) {
@@ -100,8 +99,11 @@ final class Lookup {
     return place.way().binding.perform(place.root(), new Op.Read(place.path(), what));
   }
 
-  /** Combines at least one stage. The result derives from the first. */
+  /** Combines stages. The result derives from the first. */
   static <T> CompletionStage<List<T>> all(List<CompletionStage<T>> stages) {
+    if (stages.isEmpty()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
     CompletionStage<List<T>> all = stages.get(0).thenApply(first -> new ArrayList<>());
     for (CompletionStage<T> stage : stages) {
       all = all.thenCombine(stage, (results, result) -> {
