@@ -15,7 +15,8 @@ from mock_node import MockNode
 import miso
 from miso import _patches as patches
 from miso import aio
-from miso._conditions import absent, equal
+from miso._conditions import absent
+from miso._equality import equal
 from miso._places import DOCUMENT, LWW_REGISTER, OR_SET, PN_COUNTER, Place, Planned
 from miso._requests import Gathering, Reporting
 from miso._wire import session_pb2 as wire
@@ -133,7 +134,7 @@ def test_the_forms_of_a_list_or_log_match_in_order(node: miso.Miso) -> None:
         assert not holds(order, typed, [Item(1), Item(2)])
 
 
-def test_only_an_earlier_write_of_the_crdt_prevents_the_lookup(node: miso.Miso) -> None:
+def test_a_comparison_follows_reads_conditions_and_writes_of_its_batch(node: miso.Miso) -> None:
     order = node.stateful_object("order")
     order.or_map("m").lww_register({"id": 7}).assign({"id": 1})
     field = order.or_map("m", Item).lww_register(Item(7), Item)
@@ -149,15 +150,146 @@ def test_only_an_earlier_write_of_the_crdt_prevents_the_lookup(node: miso.Miso) 
     assert batch.require_equal(field, Item(1)).try_apply()
 
 
+def test_a_comparison_follows_the_writes_of_its_batch_to_a_set(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    for stored in ({"id": 1}, {"id": 2}, {"id": 3, "gone": True}, {"id": 4}, {"id": 5}):
+        order.or_set("s").add(stored)
+    batch = order.with_ttl(60).batch()
+    items = batch.or_set("s", Item)
+    items.add(Item(6))
+    items.add(Item(2))  # the node finds the stored form
+    items.add(Item(3))  # it does not, so the set gets a second form
+    items.remove(Item(4))
+    items.remove(Item(5))
+    items.add(Item(5))
+    batch.require_equal(items, [Item(id) for id in (1, 2, 3, 5, 6)])
+    assert batch.try_apply()
+
+    order.or_set("popped").add({"id": 1})
+    order.or_set("popped").add({"id": 2})
+    for left, is_equal in ((Item(1), False), (Item(2), True)):
+        batch = order.batch()
+        batch.or_set("popped").pop()
+        assert batch.require_equal(batch.or_set("popped", Item), [left]).try_apply() == is_equal
+
+
+def test_a_comparison_follows_the_writes_of_its_batch_to_a_list_or_log(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    for stored in ({"id": 1}, {"id": 1, "gone": True}, {"id": 2}):
+        order.list_("list").push_back(stored)
+        order.log("log").append(stored)
+    batch = order.batch()
+    items, log = batch.list_("list", Item), batch.log("log", 3, Item)
+    items.pop_front()
+    items.push_front(Item(0))
+    items.push_back(Item(1))
+    log.append(Item(3))
+    batch.require_equal(items, [Item(0), Item(1), Item(2), Item(1)])
+    assert batch.require_equal(log, [Item(1), Item(2), Item(3)]).try_apply()
+
+
+def test_a_comparison_follows_the_writes_of_its_batch_to_registers(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    for key in ("kept", "assigned", "removed"):
+        order.or_map("m").lww_register(key).assign({"id": 1})
+    order.max_register("max").assign({"id": 2})
+    batch = order.batch()
+    fields, greatest = batch.or_map("m"), batch.max_register("max", Item)
+    fields.lww_register("kept", Item).assign_if_absent(Item(1))
+    fields.lww_register("assigned", Item).assign(Item(1))
+    fields.remove("removed")
+    fields.lww_register("removed").assign_if_absent({"id": 1, "gone": True})
+    greatest.assign(Item(1))
+    for key in ("kept", "assigned", "removed"):
+        batch.require_equal(fields.lww_register(key, Item), Item(1))
+    assert batch.require_equal(greatest, Item(2)).try_apply()
+
+    batch = order.batch()
+    batch.or_map("m").lww_register("kept", Item).assign(Item(2))
+    assert not batch.require_equal(
+        order.or_map("m").lww_register("kept", Item), Item(1)
+    ).try_apply()
+
+
+@dataclass
+class Cart:
+    items: list[Item]
+    total: int = 0
+    note: str | None = None
+    state: str = "new"
+
+
+def test_a_comparison_follows_the_edits_of_its_batch_to_a_document(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    order.document("d").set({"items": [{"id": 1}, {"id": 2}], "note": None, "a/b": 1, "gone": 1})
+    batch = order.batch()
+    cart = batch.document("d", Cart)
+    cart.increment("/total", 2)
+    cart.remove("/items/0")
+    cart.remove("/a~1b")
+    cart.append("/items", Item(3))
+    cart.insert("/items", 0, Item(4))
+    cart.set_at("/items/1/count", 7)
+    cart.set_default_at("/note", "ignored")
+    cart.set_default_at("/state", "new")
+    assert batch.require_equal(cart, Cart([Item(4), Item(2, 7), Item(3)], 2)).try_apply()
+
+    batch = order.batch()
+    batch.document("d").increment("/items")
+    with pytest.raises(miso.InvalidRequest):
+        batch.require_equal(order.document("d", Cart), Cart([])).apply()
+
+
+def test_the_values_of_a_map_are_equal_as_their_type_reads_them(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    fields, of = order.or_map("m"), Item | set[Item] | dict[str, Item] | int
+    fields.lww_register("register").assign({"id": 1})
+    fields.or_set("set").add({"id": 1, "gone": True})
+    fields.or_map("map").lww_register("inner").assign({"id": 1})
+    fields.pn_counter("counter").add(2)
+    values = {"register": Item(1), "set": {Item(1)}, "map": {"inner": Item(1)}, "counter": 2}
+    assert order.batch().require_equal(fields, values, of).try_apply()
+    for other in (values | {"register": Item(2)}, values | {"more": 1}, {"register": Item(1)}):
+        assert not order.batch().require_equal(fields, other, of).try_apply()
+
+    batch = order.batch()
+    batch.or_map("m").or_set("set", Item).add(Item(2))
+    batch.or_map("m").pn_counter("counter").add()
+    batch.or_map("m").remove("map")
+    values = {"register": Item(1), "set": {Item(1), Item(2)}, "counter": 3}
+    assert batch.require_equal(fields, values, of).try_apply()
+    with pytest.raises(miso.InvalidRequest, match="only for the values of a map"):
+        order.batch().require_equal(order.lww_register("r"), Item(1), Item)
+
+
+def test_keys_and_members_are_equal_in_another_form(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    first, second = (datetime(2027, 1, day, tzinfo=UTC) for day in (1, 2))
+    order.sorted_set("due").put("2027-01-01T00:00:00.000Z", 1)
+    order.or_map("m").pn_counter("2027-01-01T05:00+05:00").add()
+    due, counts = order.sorted_set("due", datetime), order.or_map("m", datetime)
+    for crdt in (due, counts):
+        assert holds(order, crdt, {first: 1})
+        assert not holds(order, crdt, {first: 2})
+        assert not holds(order, crdt, {second: 1})
+
+    batch = order.batch()
+    batch.sorted_set("due", datetime).add(first, 1)
+    batch.sorted_set("due", datetime).put(second, 5)
+    batch.or_map("m", datetime).pn_counter(first).add()
+    batch.require_equal(due, {first: 2, second: 5})
+    assert batch.require_equal(counts, {first: 2}).try_apply()
+
+
 @pytest.mark.parametrize(("of", "value"), [(str, "a"), (int | str, 1), (None, {"id": 1})])
 def test_a_value_with_one_form_is_compared_without_a_read(of: Any, value: Any) -> None:
     place = Place.of("", "r", LWW_REGISTER)
-    assert not equal(place, element_type(of), value, is_written=False).is_planned
+    assert not equal(place, element_type(of), value, list).is_planned
 
 
 @pytest.mark.parametrize(("size", "is_read"), [(10_000, True), (10_001, False)])
 def test_a_large_set_is_not_read(size: int, is_read: bool) -> None:
-    call = equal(Place.of("", "s", OR_SET), element_type(Item), [Item(1)], is_written=False)
+    call = equal(Place.of("", "s", OR_SET), element_type(Item), [Item(1)], list)
     assert isinstance(call, Planned)
     [count] = call.next_lookups(finds_variants=True)
     count.told = wire.Result(count=size)

@@ -1,6 +1,6 @@
 import { conditionFailed } from "./conditions";
 import type { MisoError } from "./errors";
-import { type BatchOperation, type Delivered, type Delivery, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
+import { type BatchOperation, type Delivered, type Delivery, type Operation, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
 import { unexpected } from "./reading";
 import { UnexpectedResult } from "./session/endings";
 import { type Asker, Question } from "./session/requests";
@@ -11,8 +11,8 @@ import { type Direct, type Doing, type Reader, type Way, changes, operationOf } 
 interface Gathered {
   readonly operation: BatchOperation;
   readonly changes: boolean;
-  /** Unlike `changes`, false for a condition. An operation that waits for a lookup has a promise. */
-  isWrite: boolean | Promise<boolean>;
+  /** The operations that will replace this one, which waits for a lookup. */
+  plan?: Promise<Doing[]> | undefined;
   readonly answered: (result: Result) => void;
   readonly failed: (error: unknown) => void;
 }
@@ -55,7 +55,7 @@ export class Gathering implements Way {
         }
       };
       const operation = { name, type, operation: operationOf(doing) };
-      this.gathered.push({ operation, changes: changes(doing), isWrite: isWrite(doing), answered, failed: reject });
+      this.gathered.push({ operation, changes: changes(doing), answered, failed: reject });
     });
     promise.catch(() => {}); // the batch itself tells
     return promise;
@@ -68,12 +68,13 @@ export class Gathering implements Way {
       return promise;
     }
     const placeholder = this.gathered.at(-1)!;
-    placeholder.isWrite = plan.then((doings) => doings.some(isWrite), () => false); // a failed plan fails the batch
+    placeholder.plan = plan;
     // The operations share one promise, which the first result settles.
     const planned = (doing: Doing): Gathered => ({
       ...placeholder,
       operation: { ...placeholder.operation, operation: operationOf(doing) },
       changes: changes(doing),
+      plan: undefined,
     });
     this.lookups.push(
       plan.then(
@@ -88,10 +89,13 @@ export class Gathering implements Way {
     return gather(this);
   }
 
-  /** Returns whether one of the operations so far writes a CRDT, or any field of it. */
-  async writes(name: string): Promise<boolean> {
-    const earlier = this.gathered.filter(({ operation }) => operation.name === name);
-    return (await Promise.all(earlier.map((each) => Promise.resolve(each.isWrite)))).includes(true);
+  /** Returns the operations so far on a CRDT or any field of it, once their lookups are complete. */
+  async operationsOn({ name, type }: CrdtRef): Promise<Operation[]> {
+    const earlier = this.gathered.filter(({ operation }) => operation.name === name && operation.type === type);
+    const planned = earlier.map(async ({ operation, plan }) =>
+      plan ? plan.then((doings) => doings.map(operationOf), () => []) : [operation.operation!], // a failed plan fails the batch
+    );
+    return (await Promise.all(planned)).flat();
   }
 
   /** Moves the last operation before all others. */
@@ -209,10 +213,6 @@ export class Gathering implements Way {
     const message = `${typeName(type)} '${name}': ${refusal.message}${isAtomic ? "; nothing of the batch was applied" : ""}`;
     return this.endings.refused({ ...refusal, message }, true);
   }
-}
-
-function isWrite(doing: Doing): boolean {
-  return changes(doing) && !(typeof doing === "object" && doing.$case === "condition");
 }
 
 function refusalOf({ kind }: Result): Refusal | undefined {

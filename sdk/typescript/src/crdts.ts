@@ -230,7 +230,7 @@ export class ORMap<K> extends Crdts<K> implements Renewable<MapEntry<K>[]>, Cond
 
   /** @internal */
   get subject(): Subject {
-    return { place: this.map };
+    return { place: this.map, type: this.keyType };
   }
 
   /** Yields all entries now, and again after each change. */

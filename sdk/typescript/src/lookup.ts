@@ -4,8 +4,8 @@ import type { CrdtRef } from "./types";
 import { type FormList, type Forms, distinct } from "./variants";
 import type { Direct, Reader } from "./way";
 
-/** Reads a CRDT or map field for a lookup; all of it if `what` is undefined. */
-export type Ask = <T>(what: Read["what"], read: Reader<T>) => Promise<T>;
+/** Reads from a CRDT for a lookup. */
+export type Ask = <T>(asked: Read, read: Reader<T>) => Promise<T>;
 
 /** A field of a map, whose key is stored in one of these forms. */
 export interface Step {

@@ -18,7 +18,7 @@ import { type Doing, type Reader, type Way, operationOf } from "./way";
 export class Place {
   private constructor(
     private readonly way: Way,
-    private readonly root: CrdtRef,
+    readonly root: CrdtRef,
     /** Into the fields of maps, outermost first. */
     private readonly path: readonly Step[],
     /** What each change of a field of a map, which is in so many others, sets with it. */
@@ -185,11 +185,11 @@ export class Place {
   }
 
   /** Like {@link require}, for a test that depends on what is stored here once the calls before the batch are sent. */
-  requireAfterLookup(test: (ask: Ask) => Promise<Test>): void {
+  requireAfterLookup(test: (ask: Ask, path: Field[]) => Promise<Test>): void {
     const { way, root } = this;
     const plan = way.direct.order.sent().then(async () => {
       const path = await resolvePath(way.direct, root, this.path);
-      return [conditionAt(path, await test((what, read) => way.direct.send(root, { $case: "read", value: { path, what } }, read)))];
+      return [conditionAt(path, await test((value, read) => way.direct.send(root, { $case: "read", value }, read), path))];
     });
     void way.performPlan(root, plan, requireDone);
   }

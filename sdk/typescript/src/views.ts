@@ -15,6 +15,7 @@ import type { Lease } from "./lock";
 import type { Log } from "./log";
 import { requireName, requirePositive } from "./names";
 import { Place } from "./place";
+import { type ElementSpec, typed } from "./schema";
 import { type SyncScope, encodeScope } from "./scope";
 import type { SortedSet } from "./sorted-set";
 import type { Direct, Way } from "./way";
@@ -164,16 +165,17 @@ export class Batch extends ObjectCrdts {
    * Requires that a CRDT or map field has a value. Without a primary, two nodes can both pass this condition.
    *
    * With a validator or `elements.date`, a record or a time also matches if it is stored in another form, for example by another
-   * version of its schema. The batch reads the value first to find that form, unless one of its earlier operations writes the CRDT,
-   * or the map that contains it.
+   * version of its schema. The batch reads the value first to find that form. The values of a map need a `type` for that, such as
+   * `Order` for registers, or `z.array(Order)` for sets.
    */
   requireEqual<E>(register: LWWRegister<E> | Document<E>, value: E): this;
   requireEqual<E>(collection: GSet<E> | MVRegister<E> | List<E> | Log<E>, elements: readonly E[]): this;
   requireEqual(counter: Conditional<number>, value: number | bigint): this;
   requireEqual(flag: EWFlag, value: boolean): this;
   requireEqual<K>(crdt: SortedSet<K> | ORMap<K>, values: Readonly<Record<string, Value>>): this;
-  requireEqual({ subject }: Conditional<unknown>, value: unknown): this {
-    requireEqual(this.draft.gathering, { ...subject, place: this.queued("crdt", subject.place) }, value);
+  requireEqual<K, V>(map: ORMap<K>, values: Readonly<Record<string, V>>, type: ElementSpec<V>): this;
+  requireEqual({ subject }: Conditional<unknown>, value: unknown, type?: ElementSpec<unknown>): this {
+    requireEqual(this.draft.gathering, { ...subject, place: this.queued("crdt", subject.place) }, value, typed(type));
     return this;
   }
 

@@ -102,6 +102,134 @@ test("a comparison sees earlier writes, and a read or condition is no write", as
   await removed;
 });
 
+const order = (id: string, tries = 0): typeof A => ({ id, tries });
+
+test("a comparison follows the writes of its batch to a set", async () => {
+  const object = await objectOf("set writes");
+  const raw = object.getORSet<unknown>("s");
+  await Promise.all([{ id: "1" }, { id: "2" }, { id: "3", unknown: 1 }, { id: "4" }, { id: "5" }].map((each) => raw.add(each)));
+  const isApplied = await object.withTtl(60_000).tryBatch((batch) => {
+    const set = batch.getORSet("s", Order);
+    void set.add(order("6"));
+    void set.add(order("2")); // the node finds the stored form
+    void set.add(order("3")); // it does not, so the set gets a second form
+    void set.remove(order("4"));
+    void set.remove(order("5"));
+    void set.add(order("5"));
+    batch.requireEqual(set, ["1", "2", "3", "5", "6"].map((id) => order(id)));
+  });
+  assert.ok(isApplied);
+
+  await Promise.all([OLD_A, OLD_B].map((each) => object.getORSet<unknown>("popped").add(each)));
+  const popped = (left: typeof A): Promise<boolean> =>
+    object.tryBatch((batch) => {
+      void batch.getORSet("popped").pop();
+      batch.requireEqual(object.getORSet("popped", Order), [left]);
+    });
+  assert.deepEqual([await popped(A), await popped(B)], [false, true]);
+});
+
+test("a comparison follows the writes of its batch to a list or log", async () => {
+  const object = await objectOf("list writes");
+  for (const each of [OLD_A, { ...A, lost: true }, OLD_B]) {
+    await Promise.all([object.getList<unknown>("list").pushBack(each), object.getLog<unknown>("log").append(each)]);
+  }
+  const isApplied = await object.tryBatch((batch) => {
+    const [list, log] = [batch.getList("list", Order), batch.getLog("log", 3, Order)];
+    void list.popFront();
+    void list.pushFront(B);
+    void list.pushBack(A);
+    void log.append(A);
+    batch.requireEqual(list, [B, A, B, A]).requireEqual(log, [A, B, A]);
+  });
+  assert.ok(isApplied);
+});
+
+test("a comparison follows the writes of its batch to registers", async () => {
+  const object = await objectOf("register writes");
+  const keys = ["kept", "assigned", "removed"];
+  await Promise.all(keys.map((key) => object.getORMap("m").getLWWRegister<unknown>(key).assign(OLD_A)));
+  await object.getMaxRegister<unknown>("max").assign(OLD_B);
+  const isApplied = await object.tryBatch((batch) => {
+    const [map, max] = [batch.getORMap("m"), batch.getMaxRegister("max", Order)];
+    void map.getLWWRegister("kept", Order).assignIfAbsent(A);
+    void map.getLWWRegister("assigned", Order).assign(A);
+    void max.assign(A);
+    void map.remove("removed");
+    void map.getLWWRegister<unknown>("removed").assignIfAbsent({ ...A, lost: true });
+    keys.forEach((key) => batch.requireEqual(map.getLWWRegister(key, Order), A));
+    batch.requireEqual(max, B);
+  });
+  assert.ok(isApplied);
+  const kept = object.getORMap("m").getLWWRegister("kept", Order);
+  const isStillEqual = await object.tryBatch((batch) => {
+    void batch.getORMap("m").getLWWRegister("kept", Order).assign(B);
+    batch.requireEqual(kept, A);
+  });
+  assert.equal(isStillEqual, false);
+});
+
+test("a comparison follows the edits of its batch to a document", async () => {
+  const object = await objectOf("document writes");
+  const Cart = z.object({ orders: z.array(Order), total: z.number().default(0), note: z.string().nullable(), state: z.string().default("new") });
+  await object.getDocument("d").set({ orders: [OLD_A, OLD_B], note: null, "a/b": 1, lost: 1 });
+  const isApplied = await object.tryBatch((batch) => {
+    const cart = batch.getDocument("d", Cart);
+    void cart.increment("/total", 2);
+    void cart.increment("/lost", 0.5);
+    void cart.remove("/orders/0");
+    void cart.remove("/a~1b");
+    void cart.append("/orders", A);
+    void cart.insert("/orders", 0, order("c"));
+    void cart.setAt("/orders/1/tries", 7);
+    void cart.setDefaultAt("/note", "ignored");
+    void cart.setDefaultAt("/state", "new");
+    batch.requireEqual(cart, { orders: [order("c"), order("b", 7), A], total: 2, note: null, state: "new" });
+  });
+  assert.ok(isApplied);
+});
+
+test("the values of a map are equal as their type reads them", async () => {
+  const object = await objectOf("map");
+  const [map, type] = [object.getORMap("m"), z.union([Order, z.array(Order), z.record(z.string(), Order), z.number()])];
+  await Promise.all([
+    map.getLWWRegister<unknown>("register").assign(OLD_A),
+    map.getORSet<unknown>("set").add(OLD_A),
+    map.getORMap("map").getLWWRegister<unknown>("inner").assign(OLD_B),
+    map.getPNCounter("counter").add(2),
+  ]);
+  const values = { register: A, set: [A], map: { inner: B }, counter: 2 };
+  const holds = (each: Record<string, z.infer<typeof type>>): Promise<boolean> => object.tryBatch((batch) => batch.requireEqual(map, each, type));
+  assert.deepEqual(await Promise.all([values, { ...values, register: B }, { ...values, more: 1 }, { register: A }].map(holds)), [true, false, false, false]);
+  const isApplied = await object.tryBatch((batch) => {
+    const queued = batch.getORMap("m");
+    void queued.getORSet("set", Order).add(B);
+    void queued.getPNCounter("counter").add(1);
+    void queued.remove("map");
+    batch.requireEqual(map, { register: A, set: [B, A], counter: 3 }, type);
+  });
+  assert.ok(isApplied);
+});
+
+test("keys and members are equal in another form", async () => {
+  const object = await objectOf("keys");
+  const [first, second] = ["2027-01-01T00:00:00.000000000Z", "2027-01-02T00:00:00.000000000Z"];
+  await Promise.all([object.getSortedSet("due").put("2027-01-01T00:00:00.000Z", 1), object.getORMap("m").getPNCounter("2027-01-01T05:00+05:00").add(1)]);
+  const [due, counts] = [object.getSortedSet("due", elements.date), object.getORMap("m", elements.date)];
+  for (const crdt of [due, counts]) {
+    const holds = (values: Record<string, number>): Promise<boolean> => object.tryBatch((batch) => batch.requireEqual(crdt, values));
+    assert.deepEqual(await Promise.all([{ [first]: 1 }, { [first]: 2 }, { [second]: 1 }].map(holds)), [true, false, false]);
+  }
+  const isApplied = await object.tryBatch((batch) => {
+    const queued = batch.getSortedSet("due", elements.date);
+    void queued.add(new Date(first), 1);
+    void queued.put(new Date(second), 5);
+    void batch.getORMap("m", elements.date).getPNCounter(new Date(first)).add(1);
+    batch.requireEqual(due, { [first]: 2, [second]: 5 }).requireEqual(counts, { [first]: 2 });
+  });
+  assert.ok(isApplied);
+});
+
 test("plain and untyped values are compared without a read, and of a large set only the size is read", async (context) => {
   const object = await objectOf("reads");
   const [text, number, raw] = [object.getLWWRegister("t", z.string()), object.getORSet("n", z.number()), object.getLWWRegister<unknown>("r")];

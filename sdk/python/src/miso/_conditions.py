@@ -2,18 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Protocol
 
 from . import _ends as ends
 from . import _places as places
 from ._durations import Duration
-from ._places import Ask, Outcome, Place, Plan, Planned, Revision3Ask
+from ._places import Ask, Outcome, Place, Revision3Ask
 from ._settings import named
 from ._wire import session_pb2 as wire
-from .elements import ElementType, Plain, decode, encode, identity
-from .errors import ConditionFailed, ConditionKind, InvalidRequest
+from .elements import ElementType, encode
+from .errors import ConditionFailed, ConditionKind
 
 if TYPE_CHECKING:
     from ._requests import Collector
@@ -24,10 +24,6 @@ _ONCE, _LOCK, _FENCE = "miso:once:", "miso:lock:", "miso:fence:"
 PREFIXES = (_ONCE, _LOCK, _FENCE)
 
 _READ_VERSION = wire.Operation(read_version=wire.ReadVersion()).SerializeToString()
-_UNORDERED = (*places.SETS, places.MV_REGISTER)
-_SEQUENCES = (*_UNORDERED, places.LIST, places.LOG)
-#: A larger set is not read for a comparison, which the node refuses above about 64 KiB anyway.
-_MAX_READ_ELEMENTS = 10_000
 _KINDS: dict[str | None, ConditionKind] = {"absent": "absent", "equal": "equal"}
 
 
@@ -79,7 +75,7 @@ class _Condition(Revision3Ask[None]):
         return False
 
 
-def _require(place: Place, **kind: Any) -> Ask[None]:
+def require(place: Place, **kind: Any) -> Ask[None]:
     def ask(resolved: Place) -> Ask[None]:
         operation = wire.Operation(condition=wire.Condition(path=resolved.path, **kind))
         return _Condition(place.crdt, lambda _: None, ("done",), 0, operation.SerializeToString())
@@ -88,80 +84,16 @@ def _require(place: Place, **kind: Any) -> Ask[None]:
 
 
 def absent(place: Place) -> Ask[None]:
-    return _require(place, absent=True)
+    return require(place, absent=True)
 
 
 def unchanged(place: Place, version: str) -> Ask[None]:
-    return _require(place, version=named("version", version))
-
-
-def equal(place: Place, of: ElementType[Any], value: Any, *, is_written: bool) -> Ask[None]:
-    """Returns a comparison with the value, in the form in which it is stored.
-
-    :param is_written: whether an earlier operation of the batch writes the CRDT. A read before
-        the batch would then not return what the condition sees.
-    """
-    if place.kind in _SEQUENCES:
-        if not isinstance(value, (list, tuple, set, frozenset)):
-            raise InvalidRequest("value", f"value: expected a list of the elements of {place!r}")
-        elements = [of.encode(element) for element in value]
-        current = encode(elements)
-    elif place.kind.result == "values":
-        elements = [of.encode(value)]
-        current = encode(elements[0])
-    else:
-        return _require(place, equal=encode(value))
-    if is_written or not any(_may_differ(of, element) for element in elements):
-        return _require(place, equal=current)
-    expected = _comparable(place, elements)
-
-    def plan() -> Plan[list[Ask[None]]]:
-        resolved = yield from place.resolve()
-        stored = yield from _stored_form(resolved, of, expected)
-        return [_require(resolved, equal=current if stored is None else stored)]
-
-    return Planned(place.crdt, plan(), is_write=False)
-
-
-def _may_differ(of: ElementType[Any], element: Plain) -> bool:
-    """Returns whether an equal element may be stored in another form, also an unknown one."""
-    return of._is_evolving and (
-        isinstance(element, (dict, list, tuple)) or of._forms(element) is not None
-    )
-
-
-def _comparable(place: Place, elements: list[Plain]) -> Hashable:
-    """Returns a key that is equal for equal values of the CRDT."""
-    return (frozenset if place.kind in _UNORDERED else tuple)(map(identity, elements))
-
-
-def _stored_form(place: Place, of: ElementType[Any], expected: Hashable) -> Plan[wire.Value | None]:
-    """Finds the whole value as it is stored, or None unless it decodes to the expected one."""
-    if place.kind in places.SETS:
-        size = place.size()
-        yield [size]
-        if size.result() > _MAX_READ_ELEMENTS:
-            return None
-    read = place.value(_elements)
-    yield [read]
-    stored = read.result()
-    current = [of._reread(decode(element)) for element in stored]
-    if None in current or _comparable(place, current) != expected:
-        return None
-    if place.kind in _SEQUENCES:
-        return wire.Value(array=wire.ArrayValue(elements=stored))
-    return stored[0]
-
-
-def _elements(told: wire.Result) -> list[wire.Value]:
-    if told.HasField("items"):
-        return [item.element for item in told.items.items]
-    return list(told.values.elements)
+    return require(place, version=named("version", version))
 
 
 def once(object_id: str, id: str, ttl: Duration) -> Ask[None]:
     marker = Place.of(object_id, _ONCE + named("id", id), places.EW_FLAG)
-    return _require(marker, once_ttl_ms=wire.Expire.FromString(ends.after(ttl)).after_ms)
+    return require(marker, once_ttl_ms=wire.Expire.FromString(ends.after(ttl)).after_ms)
 
 
 def failure(ask: Ask[Any], reason: str) -> ConditionFailed:
@@ -192,14 +124,14 @@ class Claim:
         """Queues the acquisition, whose result is the fencing token."""
         assignment = self.holder.assign(self._owner)
         assignment.operation = ends.lasting(assignment.encoded(), ends.after(ttl))
-        for ask in (_require(self.holder, primary=True), absent(self.holder), assignment):
+        for ask in (require(self.holder, primary=True), absent(self.holder), assignment):
             batch.add(ask)
         return batch.add(self._fence.add(1))
 
     def require(self, batch: Collector) -> None:
         """Queues the conditions that the lease has not ended."""
-        batch.add(_require(self.holder, primary=True))
-        batch.add(_require(self.holder, equal=encode(self._owner)))
+        batch.add(require(self.holder, primary=True))
+        batch.add(require(self.holder, equal=encode(self._owner)))
 
 
 class Held(Protocol):

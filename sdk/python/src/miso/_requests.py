@@ -209,9 +209,9 @@ class Gathering:
         self._require_open()
         self._asks.insert(0, ask)
 
-    def writes(self, crdt: Crdt) -> bool:
-        """Returns whether a queued operation writes the CRDT, or any field of it."""
-        return any(ask.crdt == crdt and ask.is_write for ask in self._asks)
+    def writes(self, crdt: Crdt) -> list[Ask[Any]]:
+        """Returns the queued operations that write the CRDT, or any field of it."""
+        return [ask for ask in self._asks if ask.crdt == crdt and ask.is_write]
 
     def deliver(self, reporting: Reporting) -> None:
         """Makes the batch request a delivery report."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+from functools import partial
 from typing import Any, Self
 
 from . import _conditions as conditions
@@ -13,6 +14,7 @@ from ._batch_base import _Gathered
 from ._batch_collections import BatchHyperLogLog, BatchList, BatchLog, BatchSortedSet
 from ._conditions import Conditional, Held
 from ._durations import Duration
+from ._equality import equal
 from ._lasting import Renewal
 from ._pipelines import Queue, TtlCollector
 from ._places import Kind, Outcome, Place
@@ -275,19 +277,21 @@ class BatchCrdts(_ObjectCrdts):
         self._batch.add(conditions.absent(self._own("crdt", crdt._place)))
         return self
 
-    def require_equal(self, crdt: Conditional, value: Any) -> Self:
+    def require_equal(self, crdt: Conditional, value: Any, of: Any = None) -> Self:
         """Requires that a CRDT or map field has a value.
 
         The value of a set, MVRegister, list or log is a list of its elements, and that of a map or
         sorted set is a dict. Without a primary, two nodes can both pass this condition.
 
         With an element type, a record or a time also matches if it is stored in another form, for
-        example by another version of its class. The batch reads the value first to find that form,
-        unless one of its earlier operations writes the CRDT, or the map that contains it.
+        example by another version of its class. The batch reads the value first to find that form.
+
+        :param of: for a map, the type of its values, such as ``Order`` for registers, or
+            ``set[Order]`` for sets. Without it, they are compared as they are stored.
         """
         place = self._own("crdt", crdt._place)
-        is_written = self._batch.writes(place.crdt)
-        self._batch.add(conditions.equal(place, crdt._of, value, is_written=is_written))
+        writes = partial(self._batch.writes, place.crdt)
+        self._batch.add(equal(place, crdt._of, value, writes, element_type(of)))
         return self
 
     def require_unchanged(self, crdt: Conditional, version: str) -> Self:

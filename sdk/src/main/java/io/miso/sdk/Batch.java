@@ -2,6 +2,7 @@ package io.miso.sdk;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -113,9 +114,31 @@ public interface Batch extends ObjectCrdts {
     throw new UnsupportedOperationException("not supported by this implementation");
   }
 
+  /** Requires a log to have exactly these elements, oldest first. Without a primary, two nodes can both pass this condition. */
+  default <E> Batch requireEqual(CrdtLog<E> log, List<E> elements) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /** Requires a sorted set to have exactly these scores. Its members must be stored as strings. Without a primary, two nodes can both pass this condition. */
+  default <E> Batch requireEqual(CrdtSortedSet<E> set, Map<E, ? extends Number> scores) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
   /**
-   * Like {@code requireEqual}, for any type. The value of a log is an array of its elements, that of
-   * a sorted set an object of scores, and that of a map an object of its fields' values.
+   * Requires a map to have exactly these values. Its keys must be stored as strings. Without a
+   * primary, two nodes can both pass this condition.
+   *
+   * @param type reads the whole value under each key: that of a register, counter or flag, a set as
+   *     an array, or a nested map as an object
+   */
+  default <K, V> Batch requireEqual(ORMap<K> map, Map<K, V> values, ElementType<V> type) {
+    throw new UnsupportedOperationException("not supported by this implementation");
+  }
+
+  /**
+   * Like {@code requireEqual}, for any type, but compares the stored form. The value of a log is an
+   * array of its elements, that of a sorted set an object of scores, and that of a map an object of
+   * its fields' values.
    */
   default Batch requireValue(Conditional<?> crdt, Element value) {
     throw new UnsupportedOperationException("not supported by this implementation");

@@ -26,6 +26,7 @@ abstract class BindingSuite
         SetContract,
         ElementContract,
         RecordContract,
+        EqualityContract,
         RegisterAndFlagContract,
         ObjectContract,
         DeliveryContract,

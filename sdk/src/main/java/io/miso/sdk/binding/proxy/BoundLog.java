@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** The proxy of a log. */
-final class BoundLog<E> extends BoundCollection<LogEntry<E>> implements CrdtKind.Cappable<E> {
+final class BoundLog<E> extends BoundCollection<LogEntry<E>>
+    implements CrdtKind.Cappable<E>, Typed<E> {
   private final ElementType<E> type;
 
   /** The number of entries that an append keeps; 0 for all. */
@@ -23,6 +24,11 @@ final class BoundLog<E> extends BoundCollection<LogEntry<E>> implements CrdtKind
     super(place);
     this.type = type;
     this.maxLength = maxLength;
+  }
+
+  @Override
+  public ElementType<E> type() {
+    return type;
   }
 
   @Override

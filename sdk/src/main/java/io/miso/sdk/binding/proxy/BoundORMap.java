@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
-final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, ORMap<K> {
+final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, Typed<K>, ORMap<K> {
 
   private final Place place;
   private final ElementType<K> keys;
@@ -30,6 +30,11 @@ final class BoundORMap<K> extends BoundCrdts<K> implements Placed<MapValue<K>>, 
   @Override
   public Place place() {
     return place;
+  }
+
+  @Override
+  public ElementType<K> type() {
+    return keys;
   }
 
   @Override

@@ -15,12 +15,18 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletionStage;
 
 /** The proxy of a sorted set. */
-final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>> implements CrdtSortedSet<E> {
+final class BoundSortedSet<E> extends BoundCollection<ScoredMember<E>>
+    implements CrdtSortedSet<E>, Typed<E> {
   private final ElementType<E> type;
 
   BoundSortedSet(Place place, ElementType<E> type) {
     super(place);
     this.type = type;
+  }
+
+  @Override
+  public ElementType<E> type() {
+    return type;
   }
 
   @Override

@@ -5,6 +5,8 @@ import io.miso.sdk.BatchDelivery;
 import io.miso.sdk.Conditional;
 import io.miso.sdk.CrdtFlag;
 import io.miso.sdk.CrdtList;
+import io.miso.sdk.CrdtLog;
+import io.miso.sdk.CrdtSortedSet;
 import io.miso.sdk.DeliveryReport;
 import io.miso.sdk.Document;
 import io.miso.sdk.Element;
@@ -12,6 +14,7 @@ import io.miso.sdk.ElementType;
 import io.miso.sdk.Lease;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.Names;
+import io.miso.sdk.ORMap;
 import io.miso.sdk.SingleValueRegister;
 import io.miso.sdk.SyncScope;
 import io.miso.sdk.binding.Binding;
@@ -23,8 +26,8 @@ import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.proxy.Place.Way;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -156,12 +159,14 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
 
   @Override
   public <E> Batch requireEqual(SingleValueRegister<E> register, E value) {
-    return requireElements(register, Collections.singleton(value));
+    equality(register).requireValue(elementType(register), value);
+    return this;
   }
 
   @Override
   public <T> Batch requireEqual(Document<T> document, T value) {
-    return requireElements(document, Collections.singleton(value));
+    equality(document).requireValue(elementType(document), value);
+    return this;
   }
 
   @Override
@@ -184,9 +189,30 @@ final class BoundView extends BoundCrdts.OfObject implements BatchDelivery {
     return requireElements(list, elements);
   }
 
-  private <E> Batch requireElements(Conditional<?> crdt, Collection<E> elements) {
-    Equality.require(Objects.requireNonNull(batch), queued(crdt), elementType(crdt), elements);
+  @Override
+  public <E> Batch requireEqual(CrdtLog<E> log, List<E> elements) {
+    return requireElements(log, elements);
+  }
+
+  @Override
+  public <E> Batch requireEqual(CrdtSortedSet<E> set, Map<E, ? extends Number> scores) {
+    equality(set).<E, Number>requireEntries(elementType(set), ElementType.NUMBER, scores);
     return this;
+  }
+
+  @Override
+  public <K, V> Batch requireEqual(ORMap<K> map, Map<K, V> values, ElementType<V> type) {
+    equality(map).requireEntries(elementType(map), type, values);
+    return this;
+  }
+
+  private <E> Batch requireElements(Conditional<?> crdt, Collection<E> elements) {
+    equality(crdt).requireElements(elementType(crdt), elements);
+    return this;
+  }
+
+  private Equality equality(Conditional<?> crdt) {
+    return new Equality(Objects.requireNonNull(batch), queued(crdt));
   }
 
   @SuppressWarnings("unchecked") // the signatures of requireEqual tie the elements to the handle

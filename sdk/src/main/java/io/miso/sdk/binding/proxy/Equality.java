@@ -4,96 +4,154 @@ import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Condition;
-import io.miso.sdk.binding.CrdtKind.Family;
 import io.miso.sdk.binding.EvolvingType;
 import io.miso.sdk.binding.Op;
-import io.miso.sdk.binding.OpResult;
 import io.miso.sdk.binding.PlainValues;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 
 /**
- * The condition that a CRDT has certain typed elements. The node compares stored forms, so the SDK first reads the CRDT, and sends the stored elements if they decode to the expected values.
+ * The condition that a CRDT has a typed value. The node compares stored forms, so the SDK sends those of a {@link Prediction} if they decode to the expected value.
  */
 final class Equality {
+  private final Gathering batch;
+  private final Place queued;
 
-  /** The node refuses to compare a set long before it has this size. */
-  private static final int MAX_SET_SIZE = 10_000;
+  /** True once an encoded value may be stored in another form. */
+  private boolean needsLookup;
 
-  private Equality() {}
+  Equality(Gathering batch, Place queued) {
+    this.batch = batch;
+    this.queued = queued;
+  }
 
-  /** @param values exactly one for a register or a document */
-  static <E> void require(
-      Gathering batch, Place queued, ElementType<E> type, Collection<E> values) {
-    List<Element> expected = values.stream().map(type::encode).toList();
-    if (!(type instanceof EvolvingType<E> evolving)
-        || values.stream().noneMatch(value -> mayHaveOtherForms(evolving, value))) {
-      Conditions.require(queued, at -> condition(at, expected));
+  /** For a register or a document. */
+  <E> void requireValue(ElementType<E> type, E value) {
+    Element expected = encode(type, value);
+    require(expected, content -> storedValue(type, content, expected));
+  }
+
+  /** For a set, an MVRegister, a list or a log. */
+  <E> void requireElements(ElementType<E> type, Collection<E> values) {
+    List<Element> elements = new ArrayList<>();
+    values.forEach(value -> elements.add(encode(type, value)));
+    Element expected = Content.arrayOf(elements);
+    require(expected, content -> {
+      List<Optional<Element>> stored =
+          content.elements().stream().map(each -> normalized(type, each)).toList();
+      List<Optional<Element>> given =
+          elements.stream().map(each -> normalized(type, each)).toList();
+      return !stored.contains(Optional.<Element>empty())
+              && keyOf(content, stored).equals(keyOf(content, given))
+          ? Content.arrayOf(content.elements())
+          : expected;
+    });
+  }
+
+  /** For a map or a sorted set. */
+  <K, V> void requireEntries(
+      ElementType<K> keyType, ElementType<V> valueType, Map<K, ? extends V> values) {
+    Map<String, Object> expected = new HashMap<>();
+    values.forEach((key, value) -> {
+      Element name = encode(keyType, key);
+      if (!(name instanceof Element.Text)) {
+        throw Arguments.invalid("value", "a key must be stored as a string, not as " + name);
+      }
+      expected.put(name.asString(), PlainValues.of(encode(valueType, value)));
+    });
+    require(
+        Element.ofObject(expected),
+        content -> storedEntries(keyType, valueType, content, expected));
+  }
+
+  private <E> Element encode(ElementType<E> type, E value) {
+    Element encoding = type.encode(value);
+    // Any record may be stored with members that its class lacks.
+    needsLookup = needsLookup
+        || (type instanceof EvolvingType<E> evolving
+            && (encoding instanceof Element.Json
+                || encoding instanceof Element.Array
+                || !evolving.forms(value).isSingle()));
+    return encoding;
+  }
+
+  private void require(Element expected, Function<Content, Element> translation) {
+    if (!needsLookup) {
+      Conditions.require(queued, at -> new Condition.Equal(at.path(), expected));
       return;
     }
-    // The condition sees the batch's earlier writes, and the read does not.
-    CompletionStage<Boolean> isWritten = batch.writes(queued.root());
     batch.requireAfterLookup(
         queued.root(),
-        () -> Lookup.at(
+        earlier -> Lookup.at(
             queued,
-            at -> read(at).thenCombine(isWritten, (stored, isOutdated) -> {
-              boolean isMatch = !isOutdated && decodesTo(at, evolving, stored, expected);
-              return new Op.Require(condition(at, isMatch ? stored : expected));
-            })));
+            at -> Prediction.of(at, earlier)
+                .thenApply(content ->
+                    new Op.Require(new Condition.Equal(at.path(), translation.apply(content))))));
   }
 
-  /** Any record may be stored with members that its class lacks. */
-  private static <E> boolean mayHaveOtherForms(EvolvingType<E> type, E value) {
-    Element encoding = type.encode(value);
-    return encoding instanceof Element.Json
-        || encoding instanceof Element.Array
-        || !type.forms(value).isSingle();
+  /** Translates a value that the type reads as a whole. */
+  private static Element storedValue(ElementType<?> type, Content content, Element expected) {
+    Optional<Element> stored = content.value();
+    Optional<Object> read = stored.flatMap(value -> keyOf(type, content, value));
+    return read.isPresent() && read.equals(keyOf(type, content, expected))
+        ? stored.orElseThrow()
+        : expected;
   }
 
-  private static CompletionStage<List<Element>> read(Place at) {
-    return switch (at.kind().family()) {
-      case LIST ->
-        Lookup.read(at, Place.WHOLE)
-            .thenApply(result ->
-                result.page().items().stream().map(OpResult.Item::element).toList());
-      case SET ->
-        Lookup.read(at, Place.COUNT)
-            .thenCompose(size -> size.count() > MAX_SET_SIZE
-                ? CompletableFuture.completedFuture(List.of())
-                : Lookup.read(at, Place.WHOLE).thenApply(OpResult::values));
-      default -> Lookup.read(at, Place.WHOLE).thenApply(OpResult::values);
-    };
+  /** Returns a key that is equal for equal values of the CRDT. */
+  private static Optional<Object> keyOf(ElementType<?> type, Content content, Element value) {
+    return normalized(type, value)
+        .map(read -> read instanceof Element.Array array ? keyOf(content, array.items()) : read);
   }
 
-  private static <E> boolean decodesTo(
-      Place at, EvolvingType<E> type, List<Element> stored, List<Element> expected) {
+  private static Object keyOf(Content content, List<?> items) {
+    return content.isUnordered() ? new HashSet<>(items) : items;
+  }
+
+  private static Element storedEntries(
+      ElementType<?> keyType,
+      ElementType<?> valueType,
+      Content content,
+      Map<String, Object> expected) {
+    Map<String, Content> fields = content.fields();
+    Set<String> names = new HashSet<>(fields.keySet());
+    content.elements().stream()
+        .filter(Element.Text.class::isInstance)
+        .forEach(member -> names.add(member.asString()));
+    Map<Element, String> byKey = new HashMap<>();
+    names.forEach(
+        name -> normalized(keyType, Element.of(name)).ifPresent(key -> byKey.put(key, name)));
+    Map<String, Object> entries = new HashMap<>();
+    expected.forEach((given, value) -> {
+      String name = names.contains(given)
+          ? given
+          : normalized(keyType, Element.of(given)).map(byKey::get).orElse(given);
+      Content field = fields.get(name);
+      entries.put(
+          name,
+          field == null
+              ? value
+              : PlainValues.of(storedValue(valueType, field, PlainValues.element(value))));
+    });
+    return Element.ofObject(entries);
+  }
+
+  /**
+   * Returns the current form of an element, or nothing if it has another type. An expected element needs this too, because a set with an order of its own may be read as one without.
+   */
+  private static <E> Optional<Element> normalized(ElementType<E> type, Element element) {
     try {
-      List<Element> one = stored.stream().map(each -> normalized(type, each)).toList();
-      List<Element> other =
-          expected.stream().map(each -> normalized(type, each)).toList();
-      return at.kind().family() == Family.LIST
-          ? one.equals(other)
-          : Set.copyOf(one).equals(Set.copyOf(other));
+      return Optional.of(
+          type instanceof EvolvingType<E> ? type.encode(type.decode(element)) : element);
     } catch (MisoException.WrongType | MisoException.InvalidRequest ofAnotherType) {
-      return false;
+      return Optional.empty();
     }
-  }
-
-  /** Also for an expected element, because a set with an order of its own may be read as one without. */
-  private static <E> Element normalized(ElementType<E> type, Element element) {
-    return type.encode(type.decode(element));
-  }
-
-  private static Condition condition(Place at, List<Element> elements) {
-    Family family = at.kind().family();
-    return new Condition.Equal(
-        at.path(),
-        family == Family.REGISTER || family == Family.DOCUMENT
-            ? elements.get(0)
-            : Element.ofArray(elements.stream().map(PlainValues::of).toList()));
   }
 }

@@ -9,12 +9,13 @@ import io.miso.sdk.binding.proxy.Place.Way;
 import io.miso.sdk.binding.watch.Told;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the operations of a batch until all are applied together. */
@@ -22,14 +23,27 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
 
   private final String objectId;
 
-  /** The operations of each call. The result of a call is that of its first operation. */
-  private final List<CompletionStage<List<Binding.Part>>> calls = new ArrayList<>();
+  /** Returns a condition, given the earlier operations of the batch on its CRDT. */
+  interface Deferred {
+    CompletionStage<Op> plan(CompletionStage<List<Op>> earlier);
+  }
+
+  /**
+   * The result of a call is that of its first operation.
+   *
+   * @param deferred null unless the lookup for the operations starts when the batch is applied
+   */
+  private record Call(
+      CrdtRef crdt,
+      CompletableFuture<List<Op>> ops,
+      @Nullable Deferred deferred) {}
+
+  private final List<Call> calls = new ArrayList<>();
 
   /** A plan that came from the binding; null if no call needs a lookup. */
   private @Nullable CompletionStage<?> lookup;
 
-  /** The lookups that start when the batch is applied. */
-  private final List<Runnable> deferred = new ArrayList<>(0);
+  private boolean hasDeferred;
 
   private final List<OpResult.Stage<OpResult>> results = new ArrayList<>();
   private volatile boolean isApplied;
@@ -43,33 +57,24 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
   @Override
   synchronized <T extends @Nullable Object> CompletionStage<T> perform(
       CrdtRef crdt, Op op, Function<OpResult, T> answer) {
-    return add(CompletableFuture.completedFuture(List.of(new Binding.Part(crdt, op))), answer);
+    return add(new Call(crdt, CompletableFuture.completedFuture(List.of(op)), null), answer);
   }
 
   @Override
   synchronized <T extends @Nullable Object> CompletionStage<T> performPlan(
       CrdtRef crdt, CompletionStage<List<Op>> plan, Function<OpResult, T> answer) {
     lookup = plan;
-    return add(
-        plan.thenApply(ops -> ops.stream().map(op -> new Binding.Part(crdt, op)).toList()), answer);
+    return add(new Call(crdt, plan.toCompletableFuture(), null), answer);
   }
 
   /** Queues a condition that depends on a lookup. The lookup sees all calls that precede {@link #apply}. */
-  synchronized void requireAfterLookup(CrdtRef crdt, Supplier<CompletionStage<Op>> plan) {
-    CompletableFuture<Op> planned = new CompletableFuture<>();
-    var unused =
-        add(planned.thenApply(op -> List.of(new Binding.Part(crdt, op))), Function.identity());
-    deferred.add(() -> lookup = order.next(plan).whenComplete((op, failure) -> {
-      if (failure == null) {
-        planned.complete(op);
-      } else {
-        planned.completeExceptionally(failure);
-      }
-    }));
+  synchronized void requireAfterLookup(CrdtRef crdt, Deferred condition) {
+    var unused = add(new Call(crdt, new CompletableFuture<>(), condition), Function.identity());
+    hasDeferred = true;
   }
 
   private <T extends @Nullable Object> CompletionStage<T> add(
-      CompletionStage<List<Binding.Part>> call, Function<OpResult, T> answer) {
+      Call call, Function<OpResult, T> answer) {
     requireOpen();
     OpResult.Stage<OpResult> result = new OpResult.Stage<>(this);
     calls.add(call);
@@ -80,20 +85,9 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
   /** Queues an operation before all others. */
   synchronized void prepend(Binding.Part part) {
     requireOpen();
-    calls.add(0, CompletableFuture.completedFuture(List.of(part)));
+    calls.add(
+        0, new Call(part.crdt(), CompletableFuture.completedFuture(List.of(part.op())), null));
     results.add(0, new OpResult.Stage<>(this));
-  }
-
-  /** Completes with true if an operation that is queued so far writes a CRDT. */
-  synchronized CompletionStage<Boolean> writes(CrdtRef crdt) {
-    return calls.isEmpty()
-        ? CompletableFuture.completedFuture(false)
-        : Lookup.all(calls)
-            .thenApply(planned -> planned.stream()
-                .flatMap(List::stream)
-                .anyMatch(part -> part.crdt().equals(crdt)
-                    && part.op().changes()
-                    && !(part.op() instanceof Op.Require)));
   }
 
   @Override
@@ -145,14 +139,17 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
       if (calls.isEmpty()) {
         return CompletableFuture.completedFuture(List.of());
       }
-      deferred.forEach(Runnable::run);
-      CompletionStage<List<List<Binding.Part>>> all = Lookup.all(calls);
+      if (hasDeferred) {
+        startDeferred();
+      }
       if (lookup == null) {
-        return order.next(() -> sendAll(all.toCompletableFuture().join()));
+        return order.next(this::sendAll);
       }
       Delivering delivery = delivering;
-      CompletionStage<List<List<Binding.Part>>> planned = lookup.thenCompose(plan -> all);
-      return order.after(delivery == null ? planned : delivery.required(planned), this::sendAll);
+      CompletionStage<List<Op>> all = opsOf(calls);
+      CompletionStage<List<Op>> planned = lookup.thenCompose(plan -> all);
+      return order.after(
+          delivery == null ? planned : delivery.required(planned), known -> sendAll());
     } catch (RuntimeException refused) {
       // Callers that wait for an operation get the same error as the caller of apply().
       tell(null, refused);
@@ -160,12 +157,41 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
     }
   }
 
-  private CompletionStage<List<OpResult>> sendAll(List<List<Binding.Part>> planned) {
+  /** Precedes the queuing of the batch, because a lookup that is queued behind it would never start. */
+  private void startDeferred() {
+    Map<CrdtRef, List<Call>> byCrdt = new HashMap<>();
+    for (Call call : calls) {
+      List<Call> earlier = byCrdt.computeIfAbsent(call.crdt(), first -> new ArrayList<>());
+      Deferred deferred = call.deferred();
+      if (deferred == null) {
+        earlier.add(call);
+        continue;
+      }
+      CompletionStage<List<Op>> ops = opsOf(earlier);
+      lookup = order.next(() -> deferred.plan(ops)).whenComplete((op, failure) -> {
+        if (failure == null) {
+          call.ops().complete(List.of(op));
+        } else {
+          call.ops().completeExceptionally(failure);
+        }
+      });
+    }
+  }
+
+  private static CompletionStage<List<Op>> opsOf(List<Call> calls) {
+    return Lookup.all(calls.stream().<CompletionStage<List<Op>>>map(Call::ops).toList())
+        .thenApply(planned -> planned.stream().flatMap(List::stream).toList());
+  }
+
+  /** The operations of all calls must be known. */
+  private CompletionStage<List<OpResult>> sendAll() {
     List<Binding.Part> parts = new ArrayList<>();
     List<Integer> firsts = new ArrayList<>();
-    for (List<Binding.Part> call : planned) {
+    for (Call call : calls) {
       firsts.add(parts.size());
-      parts.addAll(call);
+      for (Op op : call.ops().join()) {
+        parts.add(new Binding.Part(call.crdt(), op));
+      }
     }
     Delivering delivery = delivering;
     CompletionStage<List<OpResult>> sent =
