@@ -40,11 +40,13 @@ final class BatchRequestTest {
     LimitCounts counts = new LimitCounts();
     Batch batch =
         Batch.newBuilder().addAllOperations(Collections.nCopies(pops, POP)).build();
+    FrameRoom room = new FrameRoom(FRAME_BYTES, counts);
     Response response = new BatchRequest(
             batch, new KeyCodec("f", new Names(100, counts)), pops, FRAME_BYTES)
-        .reply(1, outcome, report, new FrameRoom(FRAME_BYTES, counts))
+        .reply(1, outcome, report, room)
         .told()
         .get();
+    assertThat(room.fitting(response)).isSameAs(response);
     assertThat(response.getSerializedSize()).isLessThan(FRAME_BYTES);
     return response.getBatch();
   }
@@ -66,6 +68,15 @@ final class BatchRequestTest {
     assertThat(response.getResults(0).hasValues()).isTrue();
     assertThat(response.getDelivered().getRefusal().getReason())
         .isEqualTo(Refusal.Reason.TOO_LARGE);
+  }
+
+  @Test
+  void resultOfAnySize_leavesTheResponseWithinItsFrame() {
+    for (int bytes = 8_700; bytes < 9_100; bytes++) {
+      BatchOutcome outcome = new BatchOutcome.Applied(List.of(popped(1_000), popped(bytes)));
+
+      assertThat(respond(2, outcome, null).getResults(0).hasValues()).isTrue();
+    }
   }
 
   @Test

@@ -306,7 +306,8 @@ public final class Changes {
     }
     // The result of a pop depends only on the state before it.
     Refused refused = UpdateRules.accepts(state(), update)
-        ? popped.admit(StepResult.after(update, visible(), visible()), limit)
+        ? popped.admit(
+            StepResult.after(update, visible(), visible()), limit, scope.rules().limitCounts())
         : null;
     return refused == null ? change(update) : StepResult.of(refused);
   }

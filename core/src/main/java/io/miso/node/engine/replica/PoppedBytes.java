@@ -12,33 +12,37 @@ import org.jspecify.annotations.Nullable;
 public final class PoppedBytes {
   private long total;
 
-  /** The later pops of the call are refused too, so that a large element is measured only once. */
-  private @Nullable Refused refused;
+  /** True after a refusal. The later pops of the call are refused too, so that a large element is measured only once. */
+  private boolean isFull;
 
   /** Counts the result that a pop would have. Returns the refusal, or null if the element fits. */
   @Nullable
-  Refused admit(StepResult popped, PopLimit limit) {
-    if (refused == null) {
-      long bytes = PopLimit.bytes(popped);
-      total += bytes;
-      if (bytes > limit.elementBytes()) {
-        refuse(
-            "the element has " + bytes,
-            limit.elementBytes(),
-            "raise the limit " + LimitCounts.mention(Limit.REQUEST_BYTES)
-                + ", or pop it on the function's primary if it has one");
-      } else if (total > limit.totalBytes()) {
-        refuse("the elements have at least " + total, limit.totalBytes(), "pop fewer at once");
-      }
+  Refused admit(StepResult popped, PopLimit limit, LimitCounts counts) {
+    if (isFull) {
+      return refuse("an earlier pop that was sent with it did not fit; repeat this one", counts);
     }
-    return refused;
+    long bytes = PopLimit.bytes(popped);
+    total += bytes;
+    if (bytes > limit.elementBytes()) {
+      return refuse(
+          "the element has " + bytes + " bytes, but the response has room for "
+              + limit.elementBytes()
+              + "; raise the limit, or pop it on the function's primary if it has one",
+          counts);
+    }
+    return total > limit.totalBytes()
+        ? refuse(
+            "the elements have at least " + total + " bytes, but the response has room for "
+                + limit.totalBytes() + "; pop fewer at once",
+            counts)
+        : null;
   }
 
-  private void refuse(String size, long room, String remedy) {
-    refused = new Refused(
+  private Refused refuse(String reason, LimitCounts counts) {
+    isFull = true;
+    return new Refused(
         Reason.LIMIT,
         "",
-        "pop not applied: " + size + " bytes, but the response has room for " + room + "; "
-            + remedy);
+        "pop not applied: " + reason + " " + counts.refusedBy(Limit.REQUEST_BYTES));
   }
 }

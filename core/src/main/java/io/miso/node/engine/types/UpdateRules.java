@@ -152,8 +152,12 @@ public final class UpdateRules {
     return scope.clock().next(nowMs);
   }
 
+  public LimitCounts limitCounts() {
+    return scope.limits().counts();
+  }
+
   private Refused noRoom(Shortage cause) {
-    return cause.refuse(scope.limits().counts());
+    return cause.refuse(limitCounts());
   }
 
   /** Returns the refusal, if any, of an update of the empty state. Another state may have the {@link Reason#RIGHTS} that the empty one lacks. */

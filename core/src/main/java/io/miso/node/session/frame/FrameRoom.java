@@ -168,7 +168,7 @@ public final class FrameRoom {
    */
   public List<Result> fitting(List<Result> results, int besides, IntPredicate isPop) {
     List<Result> fitting = new ArrayList<>(results.size());
-    long bytes = (long) FRAMING_BYTES + besides;
+    long bytes = 2L * FRAMING_BYTES + besides; // for the response, and for its frame
     PriorityQueue<Integer> largest = new PriorityQueue<>(
         Comparator.comparingLong((Integer i) -> dropOrder(fitting.get(i), isPop.test(i)))
             .reversed());
