@@ -33,7 +33,7 @@ export class Lock {
         holder.require(() => HAS_PRIMARY);
         holder.require(() => IS_ABSENT);
         void holder.apply(() => lasting({ $case: "assign", value: owner }, end));
-        const fence = Place.of(batch, this.objectId, PREFIXES.fence + this.name, CrdtType.GCOUNTER);
+        const fence = Place.of(batch, this.objectId, PREFIXES.fence + this.name, CrdtType.MAX_REGISTER);
         return fence.change(() => 1, (result) => numberOf(result, true));
       }),
     );

@@ -117,7 +117,7 @@ class Claim:
 
     def __init__(self, object_id: str, name: str, owner: str) -> None:
         self.holder = Place.of(object_id, _LOCK + name, places.LWW_REGISTER)
-        self._fence = Place.of(object_id, _FENCE + name, places.G_COUNTER)
+        self._fence = Place.of(object_id, _FENCE + name, places.MAX_REGISTER)
         self._owner = owner
 
     def acquire(self, batch: Collector, ttl: Duration) -> Outcome[int]:

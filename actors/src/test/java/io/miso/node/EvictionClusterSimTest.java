@@ -63,7 +63,7 @@ final class EvictionClusterSimTest {
   }
 
   @Test
-  void expiryTime_isNotSetOnTheCounterOfALock() {
+  void expiryTime_isNotSetOnTheFenceOfALock() {
     try (SimulatedCluster cluster = SimulatedCluster.of(1, 1, Map.of())) {
       SimulatedNode node = cluster.node(0);
       CrdtKey fence = new CrdtKey(OBJECT, "miso:fence:job", CrdtType.PNCOUNTER);

@@ -15,7 +15,7 @@ public sealed interface Condition {
   /** Precedes a lock's name in the name of its register. The SDKs use the same text. */
   String LOCK_PREFIX = "miso:lock:";
 
-  /** Precedes a lock's name in the name of its counter. The SDKs use the same text. */
+  /** Precedes a lock's name in the name of its fence, a MaxRegister with the latest token. The SDKs use the same text. */
   String FENCE_PREFIX = "miso:fence:";
 
   /**

@@ -13,7 +13,7 @@ public sealed interface Condition {
   /** Precedes a lock's name in the name of the register that has its owner. */
   String LOCK_PREFIX = "miso:lock:";
 
-  /** Precedes a lock's name in the name of the counter of its fencing tokens. */
+  /** Precedes a lock's name in the name of the register with its latest fencing token. */
   String FENCE_PREFIX = "miso:fence:";
 
   /** Returns true if a CRDT belongs to a lock or to {@link Once}, so that the TTL of its object does not apply. */

@@ -3,8 +3,11 @@ package io.miso.testing.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.sdk.Batch;
+import io.miso.sdk.ElementType;
 import io.miso.sdk.Lease;
+import io.miso.sdk.MaxRegister;
 import io.miso.sdk.MisoException.ConditionFailed;
 import io.miso.sdk.ORSet;
 import io.miso.sdk.StatefulObject;
@@ -32,6 +35,10 @@ final class ConditionsSimTest {
 
     Lease acquire(StatefulObject object, Duration ttl) {
       return await(object.getLock("job").tryAcquireAsync(ttl)).orElseThrow();
+    }
+
+    static MaxRegister<Number> fence(StatefulObject object) {
+      return object.getMaxRegister("miso:fence:job", ElementType.NUMBER);
     }
 
     StatefulObject on(int node) {
@@ -110,9 +117,9 @@ final class ConditionsSimTest {
     }
 
     @Test
-    void counterThatIsAheadOfTheClock_growsByOne() {
+    void fenceThatIsAheadOfTheClock_growsByOne() {
       long ahead = 1L << 52;
-      await(on(0).getGCounter("miso:fence:job").addAsync(ahead));
+      fence(on(0)).assign(ahead);
 
       assertThat(acquire(on(1), MINUTE).token()).isEqualTo(ahead + 1);
       assertThat(await(on(1).getLock("other").tryAcquireAsync(MINUTE))
@@ -135,7 +142,7 @@ final class ConditionsSimTest {
       long token = acquire(object, SETTLED).token();
       nodes().advance(SETTLED.plusSeconds(1));
 
-      assertThat(await(object.getGCounter("miso:fence:job").getValueAsync())).isEqualTo(token);
+      assertThat(fence(object).getValue()).contains(token);
       assertThat(acquire(object, MINUTE).token()).isGreaterThan(token);
       assertThat(await(add(object.batch().once("call", MINUTE)))).isFalse();
     }
@@ -150,6 +157,31 @@ final class ConditionsSimTest {
     @Override
     MisoNodes nodes() {
       return nodes;
+    }
+
+    @Test
+    void tokens_keepGrowing_afterAForcedTakeoverHasMissedOne() {
+      nodes.advance(SETTLED);
+      nodes.isolate(0);
+      long missed = acquire(on(0), SETTLED).token();
+      nodes.advance(MINUTE);
+      await(nodes
+          .cluster()
+          .node(1)
+          .operations()
+          .setPrimary(SetPrimaryRequest.newBuilder()
+              .setFunction("jobs")
+              .setNode("node-1")
+              .setForce(true)
+              .build()));
+      long next = acquire(on(1), SETTLED).token();
+      assertThat(next).isGreaterThan(missed);
+      nodes.heal();
+      nodes.advance(MINUTE);
+
+      assertThat(fence(on(1)).getValue()).contains(next);
+      on(1).delete();
+      assertThat(acquire(on(1), SETTLED).token()).isGreaterThan(next);
     }
   }
 
@@ -229,8 +261,7 @@ final class ConditionsSimTest {
               .requireUnchanged(object.getPNCounter("sum"), version))))
           .isTrue();
       assertThat(await(lease.releaseAsync())).isTrue();
-      assertThat(await(object.getGCounter("miso:fence:job").getValueAsync()))
-          .isEqualTo(lease.token());
+      assertThat(fence(object).getValue()).contains(lease.token());
       assertThat(acquire(object, MINUTE).token()).isGreaterThan(lease.token());
     }
   }

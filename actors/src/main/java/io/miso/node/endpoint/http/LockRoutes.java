@@ -88,7 +88,7 @@ record LockRoutes(Names names) {
   private CompletionStage<HttpResponse> acquire(Request request) {
     CrdtKey holder = holder(request, names, "name", request.name());
     CrdtKey fence = Guards.key(
-        request, names, "name", Condition.FENCE_PREFIX + request.name(), CrdtType.GCOUNTER);
+        request, names, "name", Condition.FENCE_PREFIX + request.name(), CrdtType.MAX_REGISTER);
     String owner = UUID.randomUUID().toString();
     List<BatchStep> steps = new ArrayList<>(onPrimary(holder, new Condition.Absent(List.of())));
     steps.add(new BatchStep(

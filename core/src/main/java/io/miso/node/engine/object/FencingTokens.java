@@ -1,22 +1,23 @@
 package io.miso.node.engine.object;
 
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.GCounter;
+import io.miso.crdt.MaxRegister;
+import io.miso.crdt.Value;
+import io.miso.node.engine.replica.Changes;
 import io.miso.node.identity.NodeClock;
 import io.miso.node.operation.Condition;
 import io.miso.node.operation.Step;
+import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Raises a lock's counter to the time of each acquisition, so that its tokens keep growing if the
- * counter is deleted or loses writes (docs/adr/0060-conditions.md). Thread-safe.
+ * Issues the fencing tokens of locks. They follow the clock, so that they keep growing if a lock's
+ * fence is deleted or loses writes (docs/adr/0060-conditions.md). Thread-safe.
  */
 public final class FencingTokens {
-  /** Above the rate at which a node grants locks, and low enough for JavaScript's numbers. */
-  private static final long TOKENS_PER_MS = 100;
-
-  private static final Step ACQUISITION = new Step.Change(new Update.CounterAdd(1));
+  private static final Step REQUEST = new Step.Change(new Update.CounterAdd(1));
 
   private final NodeClock clock;
   private final AtomicLong last = new AtomicLong();
@@ -25,17 +26,21 @@ public final class FencingTokens {
     this.clock = clock;
   }
 
-  /** Returns true if a step counts the acquisition of a lock. */
-  public static boolean isAcquisition(String name, CrdtType type, Step step) {
-    return type == CrdtType.GCOUNTER
+  /** Returns true if a step asks for a token: it adds 1 to a fence, which no other register accepts. */
+  public static boolean isRequest(String name, CrdtType type, Step step) {
+    return type == CrdtType.MAX_REGISTER
         && name.startsWith(Condition.FENCE_PREFIX)
-        && step.equals(ACQUISITION);
+        && step.equals(REQUEST);
   }
 
-  /** Returns the step that gives a counter its next token. */
-  public Step next(GCounter counter) {
-    long floor = clock.millis() * TOKENS_PER_MS;
-    long token = last.updateAndGet(before -> Math.max(before + 1, floor));
-    return new Step.Change(new Update.CounterAdd(Math.max(1, token - counter.value())));
+  /** Assigns the next token to a fence, and returns it as a count. */
+  public StepResult issue(Changes fence) {
+    long micros = TimeUnit.MILLISECONDS.toMicros(clock.millis());
+    long token = last.updateAndGet(before -> Math.max(before + 1, micros));
+    if (((MaxRegister) fence.visible()).value().orElse(null) instanceof Value.Whole stored) {
+      token = Math.max(token, stored.value() + 1);
+    }
+    StepResult result = fence.perform(new Step.Change(new Update.RegisterAssign(Value.of(token))));
+    return result instanceof StepResult.Refused ? result : new StepResult.Count(token);
   }
 }

@@ -2,7 +2,6 @@ package io.miso.node.engine.transaction;
 
 import io.miso.crdt.Crdt;
 import io.miso.crdt.CrdtType;
-import io.miso.crdt.GCounter;
 import io.miso.node.engine.loop.Countdowns;
 import io.miso.node.engine.object.CrdtCore;
 import io.miso.node.engine.object.FencingTokens;
@@ -130,10 +129,9 @@ public final class ObjectTransaction implements Transaction {
     }
     dependsOnUnsaved |= step instanceof Step.Require && part.replica.isUnsaved();
     boolean wasLive = part.changes.visible().isLive();
-    Step effective = FencingTokens.isAcquisition(name, type, step)
-        ? object.scope().fencingTokens().next((GCounter) part.changes.visible())
-        : step;
-    StepResult result = part.changes.perform(effective, popped);
+    StepResult result = FencingTokens.isRequest(name, type, step)
+        ? object.scope().fencingTokens().issue(part.changes)
+        : part.changes.perform(step, popped);
     changes.count(wasLive, part.changes);
     return result;
   }

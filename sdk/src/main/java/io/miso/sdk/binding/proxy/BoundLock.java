@@ -20,13 +20,13 @@ import java.util.concurrent.CompletionStage;
  * The proxy of a lock (docs/adr/0060-conditions.md).
  *
  * @param holder a register that has a random id of the current lease, and expires with it
- * @param fence has the latest token; the node raises an increment to its clock
+ * @param fence has the latest token; the node answers an increment with the next one
  */
 record BoundLock(Place holder, CrdtRef fence) implements Lock {
   static BoundLock of(Way way, String objectId, String name) {
     return new BoundLock(
         Place.of(way, new CrdtRef(objectId, Condition.LOCK_PREFIX + name, CrdtKind.LWW_REGISTER)),
-        new CrdtRef(objectId, Condition.FENCE_PREFIX + name, CrdtKind.GCOUNTER));
+        new CrdtRef(objectId, Condition.FENCE_PREFIX + name, CrdtKind.MAX_REGISTER));
   }
 
   @Override
