@@ -316,7 +316,11 @@ public final class Changes {
     return perform(step, null);
   }
 
-  /** @param shared counts the pops of a call that uses several replicas; null if it uses only this one */
+  /**
+   * Performs a step of a call that may also pop from other replicas.
+   *
+   * @param shared counts the pops of that call; null if it uses only this replica
+   */
   public StepResult perform(Step step, @Nullable PoppedBytes shared) {
     if (step instanceof Step.Change update) {
       PopLimit limit = update.popLimit();
