@@ -17,10 +17,10 @@ from miso import _patches as patches
 from miso import aio
 from miso._conditions import absent
 from miso._equality import equal
-from miso._places import DOCUMENT, LWW_REGISTER, OR_SET, PN_COUNTER, Place, Planned
+from miso._places import DOCUMENT, LWW_REGISTER, OR_SET, PN_COUNTER, Ask, Place, Planned
 from miso._requests import Gathering, Reporting
 from miso._wire import session_pb2 as wire
-from miso.elements import ANY, element_type
+from miso.elements import ANY, element_type, encode
 from pytest_miso import Function
 
 
@@ -279,6 +279,40 @@ def test_keys_and_members_are_equal_in_another_form(node: miso.Miso) -> None:
     batch.or_map("m", datetime).pn_counter(first).add()
     batch.require_equal(due, {first: 2, second: 5})
     assert batch.require_equal(counts, {first: 2}).try_apply()
+
+
+def test_two_expected_forms_of_one_key_do_not_match_one_entry(node: miso.Miso) -> None:
+    order, at = node.stateful_object("order"), datetime(2027, 1, 1, tzinfo=UTC)
+    order.sorted_set("due").put("2027-01-01T00:00:00.000Z", 1)
+    due = order.sorted_set("due", datetime)
+    assert holds(order, due, {"2027-01-01T05:00+05:00": 1})
+    assert not holds(order, due, {at: 2, "2027-01-01T05:00+05:00": 1})
+    with pytest.raises(miso.InvalidRequest, match="two keys"):
+        holds(order, due, {at: 2, "2027-01-01T00:00:00.000000000Z": 1})
+
+
+@pytest.mark.parametrize(("year", "ids"), [(2000, [2]), (3000, [1, 2])])
+def test_a_comparison_follows_an_expiry_time(node: miso.Miso, year: int, ids: list[int]) -> None:
+    order = node.stateful_object("order")
+    order.or_set("s").add({"id": 1})
+    batch = order.batch()
+    batch.or_set("s").expire_at(datetime(year, 1, 1, tzinfo=UTC))
+    batch.or_set("s").add({"id": 2})
+    assert batch.require_equal(batch.or_set("s", Item), [Item(id) for id in ids]).try_apply()
+
+
+def test_a_set_is_read_together_with_the_search_for_an_addition() -> None:
+    place = Place.of("", "s", OR_SET)
+    operation = wire.Operation(add_element=encode({"id": 1, "count": 0}), variants="010")
+    addition: Ask[Any] = Ask(place.crdt, bool, ("done",), 0, operation.SerializeToString())
+    call = equal(place, element_type(Item), [Item(1)], lambda: [addition])
+    assert isinstance(call, Planned)
+    [count] = call.next_lookups(finds_variants=True)
+    count.told = wire.Result(count=0)
+    read, search = call.next_lookups(finds_variants=True)
+    read.told = search.told = wire.Result(values={})
+    assert call.next_lookups(finds_variants=True) == []
+    assert len(call.steps) == 1
 
 
 @pytest.mark.parametrize(("of", "value"), [(str, "a"), (int | str, 1), (None, {"id": 1})])

@@ -13,6 +13,7 @@ interface Gathered {
   readonly changes: boolean;
   /** The operations that will replace this one, which waits for a lookup. */
   plan?: Promise<Doing[]> | undefined;
+  isCondition?: boolean;
   readonly answered: (result: Result) => void;
   readonly failed: (error: unknown) => void;
 }
@@ -91,11 +92,18 @@ export class Gathering implements Way {
 
   /** Returns the operations so far on a CRDT or any field of it, once their lookups are complete. */
   async operationsOn({ name, type }: CrdtRef): Promise<Operation[]> {
-    const earlier = this.gathered.filter(({ operation }) => operation.name === name && operation.type === type);
+    const earlier = this.gathered.filter(({ operation, isCondition }) => !isCondition && operation.name === name && operation.type === type);
     const planned = earlier.map(async ({ operation, plan }) =>
       plan ? plan.then((doings) => doings.map(operationOf), () => []) : [operation.operation!], // a failed plan fails the batch
     );
     return (await Promise.all(planned)).flat();
+  }
+
+  /** Leaves the last operation out of {@link operationsOn}, so that later conditions do not wait for its lookup. */
+  markLastAsCondition(): void {
+    if (!this.isApplied) {
+      this.gathered.at(-1)!.isCondition = true;
+    }
   }
 
   /** Moves the last operation before all others. */

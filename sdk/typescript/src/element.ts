@@ -139,6 +139,15 @@ function isEmptyDictionary(value: object): boolean {
   return Reflect.ownKeys(value).length === 0 && (!prototype || isObjectPrototype(prototype) || isEmptyDictionary(prototype));
 }
 
+/** True for an object literal of any realm, and for `Object.create(null)`. */
+export function isPlainObject(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) {
+    return false;
+  }
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  return !prototype || isObjectPrototype(prototype);
+}
+
 function isObjectPrototype(prototype: object): boolean {
   return Object.getPrototypeOf(prototype) === null && Object.hasOwn(prototype, "isPrototypeOf");
 }

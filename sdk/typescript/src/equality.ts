@@ -1,7 +1,7 @@
 // The condition of requireEqual. The node compares stored forms, so the SDK sends the predicted ones if they have the expected value.
 import type { Gathering } from "./batch";
 import type { Subject } from "./conditions";
-import { type ElementType, toWire, untyped } from "./element";
+import { type ElementType, isPlainObject, toWire, untyped } from "./element";
 import { InvalidRequest } from "./errors";
 import { EvolvingType, isContainer } from "./forms";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
@@ -32,6 +32,7 @@ export function requireEqual(batch: Gathering, subject: Subject, value: unknown,
     }
     const earlier = batch.operationsOn(place.root);
     place.requireAfterLookup(async (ask, path) => ({ $case: "equal", value: translate(await predict(ask, place.root.type, path, earlier)) }));
+    batch.markLastAsCondition();
   } catch (invalid) {
     void batch.reject(invalid);
   }
@@ -39,6 +40,12 @@ export function requireEqual(batch: Gathering, subject: Subject, value: unknown,
 
 function expected({ place, type }: Subject, value: unknown, fieldType: Type): Expected {
   const form = dataType(place.type)?.form;
+  if (fieldType !== untyped && form !== "entries") {
+    throw new InvalidRequest("type", `type: only for the values of a map, not for ${String(place)}`);
+  }
+  if (fieldType !== untyped && !isPlainObject(value)) {
+    throw new InvalidRequest("value", `value: must be a plain object with the values of ${String(place)}`);
+  }
   if (!type) {
     return { current: toWire(value) };
   }
@@ -80,7 +87,9 @@ function expectedEntries(keyType: Type, fieldType: Type, value: unknown): Expect
       const field = fields.get(name);
       return [name, field ? storedValue(fieldType, field, each) : each] as const;
     });
-    return { kind: { $case: "object", value: { members: new Map(members) } } };
+    const translated = new Map(members);
+    // Two forms of one key must not become one entry.
+    return translated.size < entries.length ? current : { kind: { $case: "object", value: { members: translated } } };
   };
   const hasOtherForms = (name: string): boolean => keyType instanceof EvolvingType && keyOf(name) !== undefined && !keyType.forms(keyType.decode(name)).isSingle;
   return { current, translate: entries.some(([name, each]) => hasOtherForms(name) || mayDiffer(fieldType, values[name], each)) ? translate : undefined };

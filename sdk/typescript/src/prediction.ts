@@ -7,6 +7,7 @@ import { compare } from "./order";
 import { patched } from "./patches";
 import { countOf, elementsOf } from "./reading";
 import { identityOf } from "./seen-forms";
+import { unixTimeMs } from "./session/timers";
 import { type Form, dataType } from "./types";
 
 /** A larger set or map is not read, because the node refuses to compare more than about 64 KiB anyway. */
@@ -62,7 +63,8 @@ export class Content {
 
   /** @param variants the stored forms that an addition keeps instead of adding its own */
   apply({ kind }: Operation, variants: WireValue[]): void {
-    if (kind?.$case === "delete" || kind?.$case === "removeKey") {
+    const isExpired = kind?.$case === "expire" && kind.value.atMs > 0n && kind.value.atMs <= unixTimeMs();
+    if (isExpired || kind?.$case === "delete" || kind?.$case === "removeKey") {
       const isKept = (key: WireValue): boolean => kind.$case === "removeKey" && identityOf(key) !== identityOf(kind.value);
       this.children = new Map([...this.children].filter(([, { key }]) => isKept(key)));
       this.elements = [];

@@ -1,6 +1,7 @@
 // The conformance scenarios cover the node's rules. These tests cover the parts of the API that the driver does not use.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { z } from "zod";
 import { type Batch, type StatefulObject, elements } from "@miso/sdk";
 import type { Direct } from "../src/way";
@@ -228,6 +229,59 @@ test("keys and members are equal in another form", async () => {
     batch.requireEqual(due, { [first]: 2, [second]: 5 }).requireEqual(counts, { [first]: 2 });
   });
   assert.ok(isApplied);
+});
+
+test("a type for the values needs a map and a plain object", async () => {
+  const object = await objectOf("invalid values");
+  const map = object.getORMap("m");
+  for (const values of [new Map([["a", A]]), 1, new Date(), [], null]) {
+    await assert.rejects(object.tryBatch((batch) => batch.requireEqual(map, values as never, Order)), { name: "InvalidRequest", field: "value" });
+  }
+  for (const values of [{}, Object.create(null) as Record<string, never>]) {
+    assert.ok(await object.tryBatch((batch) => batch.requireEqual(map, values, Order)));
+  }
+  for (const crdt of [object.getSortedSet("s"), object.getLWWRegister("r"), object.getPNCounter("n")]) {
+    await assert.rejects(object.tryBatch((batch) => batch.requireEqual(crdt as never, {}, Order)), { name: "InvalidRequest", field: "type" });
+  }
+});
+
+test("two expected forms of one key do not match one entry", async () => {
+  const object = await objectOf("two forms");
+  await object.getSortedSet("due").put("2027-01-01T00:00:00.000Z", 1);
+  const holds = (scores: Record<string, number>): Promise<boolean> => object.tryBatch((batch) => batch.requireEqual(object.getSortedSet("due", elements.date), scores));
+  assert.ok(await holds({ "2027-01-01T05:00+05:00": 1 }));
+  assert.equal(await holds({ "2027-01-01T00:00:00Z": 2, "2027-01-01T05:00+05:00": 1 }), false);
+});
+
+test("a comparison follows an expiry time", async () => {
+  const object = await objectOf("expiry");
+  for (const [year, left] of [["2000", [B]], ["3000", [A, B]]] as const) {
+    await object.getORSet<unknown>(year).add(OLD_A);
+    const isApplied = await object.tryBatch((batch) => {
+      void batch.getORSet(year).expireAt(new Date(year));
+      void batch.getORSet<unknown>(year).add(OLD_B);
+      batch.requireEqual(batch.getORSet(year, Order), left);
+    });
+    assert.ok(isApplied, year);
+  }
+});
+
+test("a comparison does not wait for the lookups of an earlier one", async (context) => {
+  const object = await objectOf("concurrent lookups");
+  const added = order("unseen"); // no test has read it in another form, so its addition needs no lookup
+  const { direct } = object as unknown as { direct: Direct };
+  const [send, gate] = [direct.send.bind(direct), Promise.withResolvers<undefined>()];
+  const { mock } = context.mock.method(direct, "send", (...call: Parameters<Direct["send"]>) => gate.promise.then(() => send(...call)));
+  const isApplied = object.tryBatch((batch) => {
+    const set = batch.getORSet("s", Order);
+    void set.add(added);
+    batch.requireEqual(set, [added]).requireEqual(set, [added]).requireEqual(set, [added]);
+  });
+  await setImmediate();
+  const unanswered = mock.callCount();
+  gate.resolve(undefined);
+  assert.ok(await isApplied);
+  assert.equal(unanswered, 6); // each reads the size, and searches for the added element
 });
 
 test("plain and untyped values are compared without a read, and of a large set only the size is read", async (context) => {

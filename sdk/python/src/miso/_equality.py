@@ -38,6 +38,8 @@ def equal(
             key if key.__class__ is str else _name(of.encode(key)): field_type.encode(each)
             for key, each in value.items()
         }
+        if len(encoded) < len(value):
+            raise InvalidRequest("value", "value: two keys have the same stored form")
         keys = (of._reread(key) for key in encoded)
         may_differ = _may_differ(of, keys) or _may_differ(field_type, encoded.values())
         translate = partial(_stored_entries, of, field_type)
@@ -109,4 +111,5 @@ def _stored_entries(
     for key, value in expected.items():
         name = key if key in names else by_current.get(identity(of._reread(key)), key)
         entries[name] = _stored_value(field_type, fields[name], value) if name in fields else value
-    return entries
+    # Two forms of one key must not become one entry.
+    return expected if len(entries) < len(expected) else entries

@@ -5,6 +5,7 @@ The node still compares the real content, so a wrong prediction can only fail th
 
 from __future__ import annotations
 
+import time
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from typing import Any
 
@@ -103,6 +104,8 @@ class Content:
                 self._fields = {k: f for k, f in self._fields.items() if identity(f[0]) != key}
             case "delete":
                 self.elements, self._fields = [], {}
+            case "expire" if 0 < write.expire.at_ms <= time.time() * 1000:
+                self.elements, self._fields = [], {}
 
     def _remove(self, element: Plain) -> None:
         removed = identity(element)
@@ -111,28 +114,23 @@ class Content:
 
 def predict(place: Place, earlier: Sequence[Ask[Any]]) -> Plan[Content]:
     """Reads a resolved place, and applies the earlier writes of the batch to its CRDT."""
-    root = Content(places.kind_of(place.crdt[2]))
-    root.at(place.path).load((yield from _stored(place)))
+    read = place.value(lambda told: told)
+    size = place.size() if place.kind in (*places.SETS, places.OR_MAP) else None
+    yield [size or read]
+    is_read = size is None or size.result() <= _MAX_READ_SIZE
     while any(isinstance(call, Planned) and call.is_looking_up for call in earlier):
         yield []  # the lookups of that call keep the batch planning
     writes = [_unwrapped(place, step) for step in places.expanded(earlier)]
     searches = {i: search for i, each in enumerate(writes) if (search := _search(place, *each))}
-    if searches:
-        yield list(searches.values())
+    lookups: list[Ask[Any]] = [read] if size and is_read else []
+    if lookups or searches:
+        yield [*lookups, *searches.values()]
+    root = Content(places.kind_of(place.crdt[2]))
+    if is_read:
+        root.at(place.path).load(read.result())
     for i, (target, write) in enumerate(writes):
         root.at(target.path).apply(write, searches[i].result() if i in searches else ())
     return root.at(place.path)
-
-
-def _stored(place: Place) -> Plan[wire.Result]:
-    if place.kind in (*places.SETS, places.OR_MAP):
-        size = place.size()
-        yield [size]
-        if size.result() > _MAX_READ_SIZE:
-            return wire.Result()
-    read = place.value(lambda told: told)
-    yield [read]
-    return read.result()
 
 
 def _unwrapped(place: Place, step: Ask[Any]) -> tuple[Place, wire.Operation]:

@@ -3,6 +3,8 @@ package io.miso.sdk.contract;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.miso.sdk.Batch;
 import io.miso.sdk.CrdtList;
 import io.miso.sdk.CrdtLog;
@@ -20,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +32,19 @@ import org.junit.jupiter.api.Test;
 interface EqualityContract {
 
   record Part(int id, int count) {}
+
+  /** Is written without its spaces, and read in lower case. */
+  record Tag(String name) {
+    @JsonCreator
+    static Tag read(String stored) {
+      return new Tag(stored.toLowerCase(Locale.ROOT));
+    }
+
+    @JsonValue
+    String written() {
+      return name.strip();
+    }
+  }
 
   ElementType<Part> PARTS = JacksonElements.of(Part.class);
 
@@ -191,6 +207,36 @@ interface EqualityContract {
         Map.of("a", new Shelf(part(1), 3)),
         JacksonElements.of(Shelf.class));
     assertThat(batch.tryApply()).isTrue();
+  }
+
+  @Test
+  default void requireEqual_doesNotMatchTwoFormsOfAKeyWithOneEntry() {
+    StatefulObject object = pair().objectHere();
+    object.getORMap("map").getLWWRegister("AB", PARTS).assign(part(1));
+    ORMap<Tag> map = object.getORMap("map", JacksonElements.of(Tag.class));
+    assertThat(List.of(
+            Map.of(new Tag("ab"), part(1)), Map.of(new Tag("ab"), part(1), new Tag("Ab"), part(1))))
+        .map(values -> object.batch().requireEqual(map, values, PARTS).tryApply())
+        .containsExactly(true, false);
+
+    Map<Tag, Part> colliding = Map.of(new Tag("ab"), part(1), new Tag("ab "), part(2));
+    assertThatThrownBy(() -> object.batch().requireEqual(map, colliding, PARTS))
+        .isInstanceOf(MisoException.InvalidRequest.class)
+        .hasMessageContaining("two keys");
+  }
+
+  @Test
+  default void requireEqual_followsAnExpiryTimeOfItsBatch() {
+    StatefulObject object = pair().objectHere();
+    Map.of("2000", Set.of(part(2)), "3000", Set.of(part(1), part(2))).forEach((year, left) -> {
+      object.getORSet(year, ElementType.ELEMENT).add(older(1));
+      Batch batch = object.batch();
+      batch.getORSet(year).expireAtAsync(Instant.parse(year + "-01-01T00:00:00Z"));
+      batch.getORSet(year, ElementType.ELEMENT).addAsync(older(2));
+      assertThat(batch.requireEqual(batch.getORSet(year, PARTS), left).tryApply())
+          .as(year)
+          .isTrue();
+    });
   }
 
   @Test

@@ -90,7 +90,7 @@ final class Content {
   }
 
   /** @param variants the stored forms that an addition keeps instead of adding its own */
-  void apply(Op write, List<Element> variants) {
+  void apply(Op write, List<Element> variants, long nowMs) {
     if (variants.stream().anyMatch(elements::contains)) {
       return;
     }
@@ -112,12 +112,20 @@ final class Content {
       case ENABLE -> assign(Element.of(((Op.Enable) write).enabled()));
       case REMOVE_KEY ->
         fields.keySet().removeIf(field -> field.key().equals(((Op.RemoveKey) write).key()));
-      case DELETE -> {
-        elements.clear();
-        fields.clear();
+      case DELETE -> clear();
+      case EXPIRE -> {
+        long atMs = ((Op.Expire) write).atMs();
+        if (atMs > 0 && atMs <= nowMs) {
+          clear();
+        }
       }
       default -> {} // keeps the content
     }
+  }
+
+  private void clear() {
+    elements.clear();
+    fields.clear();
   }
 
   private void assign(Element value) {

@@ -66,6 +66,9 @@ final class Equality {
       }
       expected.put(name.asString(), PlainValues.of(encode(valueType, value)));
     });
+    if (expected.size() < values.size()) {
+      throw Arguments.invalid("value", "two keys have the same stored form");
+    }
     require(
         Element.ofObject(expected),
         content -> storedEntries(keyType, valueType, content, expected));
@@ -140,7 +143,8 @@ final class Equality {
               ? value
               : PlainValues.of(storedValue(valueType, field, PlainValues.element(value))));
     });
-    return Element.ofObject(entries);
+    // Two forms of one key must not become one entry.
+    return Element.ofObject(entries.size() < expected.size() ? expected : entries);
   }
 
   /**

@@ -33,7 +33,8 @@ final class Prediction {
     return read(at).thenCombine(writes, (stored, all) -> {
       Content root = new Content(at.root().kind());
       root.at(at.path()).load(stored);
-      all.forEach(write -> root.at(write.path()).apply(write.op(), write.variants()));
+      long nowMs = at.way().binding.nowMs();
+      all.forEach(write -> root.at(write.path()).apply(write.op(), write.variants(), nowMs));
       return root.at(at.path());
     });
   }
