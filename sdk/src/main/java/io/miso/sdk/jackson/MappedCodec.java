@@ -31,7 +31,7 @@ interface MappedCodec<E> extends ElementType<E> {
   Layout layoutOf(E value);
 
   /**
-   * What the encoding of a value does not show, by JSON pointers.
+   * The structure of a value that its encoding does not show, by JSON pointers.
    *
    * @param properties the names of the properties of each record or bean
    * @param sets the arrays that are sets with several items
