@@ -120,7 +120,7 @@ final class ConformanceSimTest {
     assertThat(contents(bed, STRANGER)).isEqualTo(ofStranger);
   }
 
-  /** A scenario expects its object to be empty. */
+  /** A scenario expects its object to be empty, and its driver to have no leases on it. */
   private static void deleteAllObjects(SimulatedBed bed) {
     bed.prepare(List.of(KEEPER));
     for (Instance instance : List.of(LEFT, STRANGER, KEEPER)) {
@@ -129,6 +129,7 @@ final class ConformanceSimTest {
         sync(bed, instance, object);
       }
     }
+    bed.discard(List.of(KEEPER));
   }
 
   private static void syncAllObjects(SimulatedBed bed) {
