@@ -42,6 +42,25 @@ interface BatchContract {
   }
 
   @Test
+  default void batchAndDeletion_followTheEarlierAsynchronousCalls() {
+    StatefulObject object = pair().objectHere();
+    for (int calls : List.of(1, 2, 1, 3, 3_000)) {
+      for (int i = 0; i < calls; i++) {
+        var unused = object.getORSet("set").addAsync("e" + i);
+      }
+      Batch batch = object.batch();
+      CompletionStage<Integer> size = batch.getORSet("set").sizeAsync();
+      batch.apply();
+      assertThat(size.toCompletableFuture()).isCompletedWithValue(calls);
+
+      var added = object.getORSet("set").addAsync("last");
+      object.delete();
+      added.toCompletableFuture().join();
+      assertThat(object.getORSet("set").getValue()).isEmpty();
+    }
+  }
+
+  @Test
   default void oneRefusal_refusesAll_andSaysWhich() {
     StatefulObject object = pair().objectHere();
     Batch batch = object.batch();

@@ -36,6 +36,9 @@ public abstract class Call<T extends @Nullable Object> extends OpResult.Stage<T>
   /** The time at which the call times out. */
   long deadlineNanos;
 
+  /** The position among the calls of the session. */
+  long position;
+
   private Call(Guard guard, boolean changes, int revision) {
     super(guard);
     this.changes = changes;

@@ -147,6 +147,12 @@ final class Lanes implements OperationBacklog {
     }
   }
 
+  /** The lanes take turns, so the operations have no common order. */
+  @Override
+  public long nextPosition() {
+    return Long.MAX_VALUE;
+  }
+
   @Override
   public @Nullable ClientFrame nextFrame(int free, Limits limits) {
     Operations.Builder frame = Operations.newBuilder();

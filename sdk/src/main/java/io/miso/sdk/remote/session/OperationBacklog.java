@@ -18,6 +18,9 @@ interface OperationBacklog extends Backlog {
    */
   void begin(Limits limits, boolean survivesRestart);
 
+  /** Returns the position of the next operation to send on this stream, or {@link Long#MAX_VALUE}. Later requests wait for it. */
+  long nextPosition();
+
   void results(GroupResults results, long nowNanos);
 
   void delivered(Delivered report);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Requests implements Backlog {
 
   private final Endings endings;
+  private final LongSupplier nextOperation;
 
   /** Sent at any time in this session, and not answered. */
   private final TreeMap<Long, RequestCall<?>> numbered = new TreeMap<>();
@@ -45,8 +47,10 @@ final class Requests implements Backlog {
   private long highest;
   private int underWay;
 
-  Requests(Endings endings) {
+  /** @param nextOperation returns {@link OperationBacklog#nextPosition} */
+  Requests(Endings endings, LongSupplier nextOperation) {
     this.endings = endings;
+    this.nextOperation = nextOperation;
   }
 
   /** @param call with its deadline */
@@ -118,7 +122,7 @@ final class Requests implements Backlog {
 
   @Override
   public @Nullable ClientFrame nextFrame(int free, Limits limits) {
-    while (!queue.isEmpty() && free > 0) {
+    while (!queue.isEmpty() && free > 0 && queue.element().position < nextOperation.getAsLong()) {
       long confirmed = changing.isEmpty() ? highest : changing.first() - 1;
       confirm(confirmed);
       if (queue.element().number == 0 && keptWeight >= limits.getUnanswered()) {

@@ -161,6 +161,13 @@ final class Sequence implements OperationBacklog {
   }
 
   @Override
+  public long nextPosition() {
+    Call<?> first =
+        toResend.isEmpty() ? unsent.peek() : toResend.element().calls.get(0);
+    return first == null ? Long.MAX_VALUE : first.position;
+  }
+
+  @Override
   public @Nullable ClientFrame nextFrame(int free, Limits limits) {
     if (unsent.isEmpty() && toResend.isEmpty() && !isTimeToConfirm) {
       return null;

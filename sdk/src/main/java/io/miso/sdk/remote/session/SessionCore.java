@@ -80,6 +80,8 @@ public final class SessionCore {
   /** The highest protocol revision that a queued call has needed. */
   private int neededRevision;
 
+  private long lastPosition;
+
   /** Which of the backlogs sent last. */
   private int turn;
 
@@ -124,6 +126,7 @@ public final class SessionCore {
       return;
     }
     neededRevision = Math.max(neededRevision, call.revision());
+    call.position = ++lastPosition;
     if (call instanceof RequestCall<?> request) {
       request.deadlineNanos =
           nowNanos + (isUp() ? request.timeoutNanos() : patienceWhileAway(nowNanos));
@@ -413,7 +416,7 @@ public final class SessionCore {
 
   private Requests requests() {
     if (requests == null) {
-      requests = new Requests(endings);
+      requests = new Requests(endings, () -> operations.nextPosition());
       backlogs.add(requests);
     }
     return requests;

@@ -25,7 +25,7 @@ final class RequestsTest {
   private static final Request DELETION =
       Request.newBuilder().setDeleteObject(DeleteObject.getDefaultInstance()).build();
 
-  private final Requests requests = new Requests(new Endings("a node"));
+  private final Requests requests = new Requests(new Endings("a node"), () -> Long.MAX_VALUE);
 
   @Test
   void readThatTakesLong_holdsNoConfirmationUp() {
