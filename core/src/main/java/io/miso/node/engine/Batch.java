@@ -8,12 +8,14 @@ import io.miso.node.engine.types.RangeRemoval;
 import io.miso.node.operation.BatchOutcome;
 import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
+import io.miso.node.operation.Outcome.Reason;
 import io.miso.node.operation.RestoreMode;
 import io.miso.node.operation.SessionRequest;
 import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.operation.Update;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A transaction whose steps are known in advance. If one step is refused, none is applied. */
 record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, BatchOutcome> {
+
+  /** The refusals that a preview skips. The real batch reports them, unless one of its conditions fails first. */
+  private static final Set<Reason> LEFT_TO_THE_BATCH =
+      EnumSet.of(Reason.INVALID, Reason.WRONG_TYPE, Reason.OUT_OF_RANGE, Reason.LIMIT);
 
   Request request(@Nullable RestoreMode mode, CompletableFuture<BatchOutcome> reply) {
     Set<String> names = new LinkedHashSet<>();
@@ -62,6 +68,28 @@ record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, Batch
 
   @Override
   public BatchOutcome apply(ObjectTransaction transaction) {
+    return steps.stream().anyMatch(step -> step.step().isPreview())
+        ? preview(transaction)
+        : perform(transaction);
+  }
+
+  /** Runs the steps and discards their changes. */
+  private BatchOutcome preview(ObjectTransaction transaction) {
+    List<StepResult> results = new ArrayList<>(steps.size());
+    for (BatchStep step : steps) {
+      StepResult result = transaction.perform(step.key().name(), step.key().type(), step.step());
+      if (result instanceof StepResult.Refused refused
+          && !LEFT_TO_THE_BATCH.contains(refused.refused().reason())) {
+        transaction.discard();
+        return new BatchOutcome.Refused(results.size(), refused.refused());
+      }
+      results.add(result instanceof StepResult.Answer ? result : StepResult.DONE);
+    }
+    transaction.discard();
+    return new BatchOutcome.Applied(results);
+  }
+
+  private BatchOutcome perform(ObjectTransaction transaction) {
     BatchStep recorded =
         steps.stream().filter(step -> step.request() != null).findFirst().orElse(null);
     SessionRequest request = recorded == null ? null : recorded.request();

@@ -40,6 +40,13 @@ public sealed interface Condition {
     }
   }
 
+  /** Returns the value that {@link Equal} would compare, as a {@link StepResult.Answer}. Its batch applies nothing. */
+  record Preview(List<Field> path) implements Condition {
+    public Preview {
+      path = List.copyOf(path);
+    }
+  }
+
   /** The CRDT has a version that {@link Step.Look#VERSION} returned. */
   record Unchanged(String version) implements Condition {
     public Unchanged {

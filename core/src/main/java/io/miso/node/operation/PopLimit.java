@@ -7,6 +7,7 @@ import io.miso.crdt.ObjectValue;
 import io.miso.crdt.Value;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * The room for popped elements in a response. The response is their only copy, so the node refuses a pop that exceeds it.
@@ -19,6 +20,9 @@ public record PopLimit(long elementBytes, long totalBytes) {
   /** The room that each result has for its framing, or for the error that replaces it. */
   public static final int RESULT_BYTES = 160;
 
+  /** The room for the framing of a popped element, with a score and a rank. */
+  private static final int POP_BYTES = 48;
+
   /** The room for the framing of a response, and for the error that replaces its delivery report. */
   private static final int RESPONSE_BYTES = 2 * RESULT_BYTES;
 
@@ -29,7 +33,20 @@ public record PopLimit(long elementBytes, long totalBytes) {
 
   /** Returns the limit for the pops among steps that share one response. */
   public static PopLimit ofAll(long responseBytes, int steps) {
-    long room = Math.max(0, responseBytes - reservedBytes(steps));
+    return within(responseBytes, (long) RESULT_BYTES * steps);
+  }
+
+  /** Returns the limit for the pops of a batch. They need no room for errors, because one refusal ends the whole batch. */
+  public static PopLimit ofBatch(long responseBytes, List<Step> steps) {
+    long reserved = 0;
+    for (Step step : steps) {
+      reserved += step.isPop() ? POP_BYTES : RESULT_BYTES;
+    }
+    return within(responseBytes, reserved);
+  }
+
+  private static PopLimit within(long responseBytes, long reserved) {
+    long room = Math.max(0, responseBytes - RESPONSE_BYTES - reserved);
     return new PopLimit(room, room);
   }
 
@@ -46,20 +63,17 @@ public record PopLimit(long elementBytes, long totalBytes) {
   }
 
   /** Returns the part of a response that its popped elements and the reserves take; 0 if no step is a pop. */
-  public static long claimedBytes(List<Step> steps, List<StepResult> results) {
-    long popped = 0;
+  public static long claimedBytes(IntFunction<Step> steps, List<StepResult> results) {
+    long claimed = RESPONSE_BYTES;
     boolean hasPops = false;
-    for (int i = 0; i < steps.size(); i++) {
-      if (steps.get(i).isPop()) {
-        hasPops = true;
-        popped += bytes(results.get(i));
-      }
+    for (int i = 0; i < results.size(); i++) {
+      boolean isPop = steps.apply(i).isPop();
+      hasPops |= isPop;
+      claimed += isPop && !(results.get(i) instanceof StepResult.Refused)
+          ? POP_BYTES + bytes(results.get(i))
+          : RESULT_BYTES;
     }
-    return hasPops ? popped + reservedBytes(steps.size()) : 0;
-  }
-
-  private static long reservedBytes(int steps) {
-    return RESPONSE_BYTES + (long) RESULT_BYTES * steps;
+    return hasPops ? claimed : 0;
   }
 
   /** Returns the size of a pop's element in the session protocol, or 0 if it has none. A relayed element is never larger. */

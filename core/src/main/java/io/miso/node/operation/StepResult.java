@@ -67,7 +67,7 @@ public sealed interface StepResult extends OperationResult {
     }
   }
 
-  /** The answer to a step's question, which the function's primary has taken from its state. */
+  /** The answer to a step's question, which the function's primary has taken from its state, or the value of a {@link Condition.Preview}. */
   record Answer(OperationResult result) implements StepResult {
     @Override
     public <R> R accept(ResultVisitor<R> visitor) {

@@ -81,11 +81,11 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
   }
 
   /** Adds one result per step. If there are pops, a result that does not fit beside their elements fails alone, instead of with the whole answer. */
-  void addAll(IntFunction<CrdtType> types, List<Step> steps, List<StepResult> results) {
+  void addAll(IntFunction<CrdtType> types, IntFunction<Step> steps, List<StepResult> results) {
     long claimed = PopLimit.claimedBytes(steps, results);
     long spare = Math.max(0, maxBytes - claimed);
-    for (int i = 0; i < steps.size(); i++) {
-      Step step = steps.get(i);
+    for (int i = 0; i < results.size(); i++) {
+      Step step = steps.apply(i);
       StepResult result = results.get(i);
       if (claimed == 0 || (step.isPop() && !(result instanceof StepResult.Refused))) {
         add(types.apply(i), step, result);
@@ -105,7 +105,7 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
       return Math.min(spare, part.maxBytes - built.getSerializedSize());
     } catch (LimitException | TooLargeException tooLarge) {
       boolean applied =
-          result instanceof StepResult.Refused refused ? refused.applied() : !step.isRead();
+          result instanceof StepResult.Refused refused ? refused.applied() : step.mayChange();
       answer.addResults(refused(NO_ROOM, applied));
       return 0; // else each further read could be encoded up to the same size in vain
     }
@@ -135,6 +135,8 @@ final class AnswerWriter implements ResultVisitor<CallResult.Builder> {
     if (result instanceof StepResult.State read) {
       charge(read.state().weight());
       answer.addResults(of(Kind.STATE).setState(StateCodec.encode(read.state())).setNumber(nowMs));
+    } else if (result instanceof StepResult.Answer known) {
+      addAnswer(known.result());
     } else {
       answer.addResults(result.accept(this));
     }

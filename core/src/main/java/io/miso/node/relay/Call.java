@@ -278,11 +278,11 @@ public final class Call<T> {
   static Call<?> decode(RelayedCall call, long answerBytes) {
     ObjectKey object = new ObjectKey(call.getFunction(), call.getObjectId());
     List<CrdtKey> keys = PartCodec.decode(object, call.getKeysList());
-    PopLimit popLimit = PopLimit.ofAll(answerBytes, call.getStepsCount());
-    List<Step> steps = call.getStepsList().stream()
-        .map(CallStepCodec::decode)
-        .map(popLimit::applyTo)
-        .toList();
+    List<Step> decoded = call.getStepsList().stream().map(CallStepCodec::decode).toList();
+    PopLimit popLimit = call.getKind() == Kind.BATCH
+        ? PopLimit.ofBatch(answerBytes, decoded)
+        : PopLimit.ofAll(answerBytes, decoded.size());
+    List<Step> steps = decoded.stream().map(popLimit::applyTo).toList();
     return switch (call.getKind()) {
       case PERFORM -> perform(PartCodec.only(keys), steps, null);
       case UPDATE ->

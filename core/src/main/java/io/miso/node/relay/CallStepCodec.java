@@ -58,6 +58,9 @@ final class CallStepCodec {
     } else if (condition instanceof Condition.Equal equal) {
       equal.path().forEach(field -> encoded.addPath(PartCodec.encode(field)));
       return encoded.setEqual(ValueCodec.encode(equal.value()));
+    } else if (condition instanceof Condition.Preview preview) {
+      preview.path().forEach(field -> encoded.addPath(PartCodec.encode(field)));
+      return encoded.setPreview(true);
     } else if (condition instanceof Condition.Unchanged unchanged) {
       return encoded.setVersion(unchanged.version());
     }
@@ -147,6 +150,7 @@ final class CallStepCodec {
       case VERSION -> new Condition.Unchanged(condition.getVersion());
       case ONCE_TTL_MS -> new Condition.Once(condition.getOnceTtlMs());
       case PRIMARY -> new Condition.Primary();
+      case PREVIEW -> new Condition.Preview(path);
       case KIND_NOT_SET -> throw new IllegalArgumentException("unknown kind of condition");
     };
   }

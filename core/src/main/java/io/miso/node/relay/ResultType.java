@@ -97,7 +97,7 @@ record ResultType<T>(
 
   static ResultType<List<StepResult>> ofSteps(CrdtType type, List<Step> steps) {
     return new ResultType<>(
-        (results, out) -> out.addAll(i -> type, steps, results),
+        (results, out) -> out.addAll(i -> type, steps::get, results),
         answer -> AnswerReader.results(answer, steps),
         why -> Optional.of(Collections.nCopies(steps.size(), StepResult.of(why))),
         results -> refusalOfAll(steps, results));
@@ -138,7 +138,7 @@ record ResultType<T>(
     }
     out.addAll(
         i -> steps.get(i).key().type(),
-        steps.stream().map(BatchStep::step).toList(),
+        i -> steps.get(i).step(),
         ((BatchOutcome.Applied) outcome).results());
   }
 

@@ -5,6 +5,7 @@ import io.miso.grpc.session.v1.Batch;
 import io.miso.grpc.session.v1.BatchOperation;
 import io.miso.grpc.session.v1.BatchResults;
 import io.miso.grpc.session.v1.Delivered;
+import io.miso.grpc.session.v1.Operation;
 import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
@@ -15,6 +16,7 @@ import io.miso.node.operation.BatchStep;
 import io.miso.node.operation.CrdtKey;
 import io.miso.node.operation.ObjectKey;
 import io.miso.node.operation.PopLimit;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
 import io.miso.node.session.Session.Reply;
 import io.miso.node.session.frame.FrameRoom;
@@ -65,21 +67,28 @@ final class BatchRequest {
     if (SyncCodec.scope(batch.getDelivery().getScope()).isEmpty()) {
       throw new FieldFault("delivery.scope", SyncCodec.UNKNOWN_SCOPE);
     }
-    PopLimit popLimit = PopLimit.ofAll(frameBytes, count);
+    List<Step> decoded = new ArrayList<>(count);
+    for (BatchOperation operation : batch.getOperationsList()) {
+      decoded.add(StepCodec.stepOfBatch(operation.getOperation()));
+    }
+    PopLimit popLimit = PopLimit.ofBatch(frameBytes, decoded);
     for (int i = 0; i < count; i++) {
-      BatchOperation operation = batch.getOperations(i);
-      steps.add(new BatchStep(
-          key(operation, i, keys),
-          popLimit.applyTo(StepCodec.stepOfBatch(operation.getOperation()))));
+      steps.add(
+          new BatchStep(key(batch.getOperations(i), i, keys), popLimit.applyTo(decoded.get(i))));
     }
   }
 
-  /** Returns true if the batch only reads, and so is safe to repeat. */
+  /** Returns true if the batch only reads or is a preview, and so is safe to repeat. */
   static boolean isRead(Batch batch) {
-    return batch.getOperationsList().stream()
-        .allMatch(each -> each.getOperation().hasRead()
-            || each.getOperation().hasReadEnd()
-            || each.getOperation().hasReadVersion());
+    boolean onlyReads = true;
+    for (BatchOperation each : batch.getOperationsList()) {
+      Operation operation = each.getOperation();
+      if (operation.getCondition().hasPreview()) {
+        return true;
+      }
+      onlyReads &= operation.hasRead() || operation.hasReadEnd() || operation.hasReadVersion();
+    }
+    return onlyReads;
   }
 
   ObjectKey object() {
@@ -117,7 +126,7 @@ final class BatchRequest {
 
   private long claimedBytes(BatchOutcome outcome) {
     return outcome instanceof BatchOutcome.Applied applied
-        ? PopLimit.claimedBytes(steps.stream().map(BatchStep::step).toList(), applied.results())
+        ? PopLimit.claimedBytes(i -> steps.get(i).step(), applied.results())
         : 0;
   }
 
@@ -131,8 +140,7 @@ final class BatchRequest {
   private List<Result> markApplied(List<Result> results) {
     for (int i = 0; i < results.size(); i++) {
       Refusal refusal = results.get(i).getRefusal();
-      if (refusal.getReason() == Refusal.Reason.TOO_LARGE
-          && !steps.get(i).step().isRead()) {
+      if (refusal.getReason() == Refusal.Reason.TOO_LARGE && steps.get(i).step().mayChange()) {
         results.set(
             i,
             Result.newBuilder().setRefusal(refusal.toBuilder().setApplied(true)).build());

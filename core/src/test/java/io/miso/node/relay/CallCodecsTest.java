@@ -121,6 +121,7 @@ final class CallCodecsTest {
     List<Condition> conditions = List.of(
         new Condition.Absent(List.of(FIELD)),
         new Condition.Equal(List.of(FIELD), ONE),
+        new Condition.Preview(List.of(FIELD)),
         new Condition.Unchanged("abc"),
         new Condition.Once(5),
         new Condition.Primary());

@@ -15,9 +15,12 @@ import io.miso.grpc.session.v1.Refusal;
 import io.miso.grpc.session.v1.Response;
 import io.miso.grpc.session.v1.Result;
 import io.miso.node.operation.BatchOutcome;
+import io.miso.node.operation.OperationResult;
 import io.miso.node.operation.Outcome;
 import io.miso.node.operation.PopLimit;
+import io.miso.node.operation.Step;
 import io.miso.node.operation.StepResult;
+import io.miso.node.operation.Update;
 import io.miso.node.session.frame.FrameRoom;
 import io.miso.node.session.frame.StepCodec.KeyCodec;
 import io.miso.node.settings.LimitCounts;
@@ -56,9 +59,39 @@ final class BatchRequestTest {
     return new StepResult.Element(Value.of("x".repeat((int) bytes - 3)));
   }
 
+  private static long roomFor(int pops) {
+    Step pop = new Step.Change(new Update.Pop(false));
+    return PopLimit.ofBatch(FRAME_BYTES, Collections.nCopies(pops, pop)).totalBytes();
+  }
+
+  @Test
+  void manyPopsThatFillTheirLimit_fitWithTheLargestFraming() {
+    int pops = 50;
+    long each = roomFor(pops) / pops;
+    assertThat(each).isGreaterThan(140);
+    OperationResult.Item item =
+        new OperationResult.Item(Value.of("x".repeat((int) each - 3)), 0.1, "", Integer.MAX_VALUE);
+    StepResult member = new StepResult.Member(item, Integer.MAX_VALUE);
+    assertThat(PopLimit.bytes(member)).isEqualTo(each);
+
+    assertThat(respond(pops, new BatchOutcome.Applied(Collections.nCopies(pops, member)), null)
+            .getResultsList())
+        .allMatch(Result::hasItems);
+  }
+
+  @Test
+  void preview_isARead_althoughItHasWrites() {
+    Batch.Builder batch = Batch.newBuilder().addOperations(POP);
+    assertThat(BatchRequest.isRead(batch.build())).isFalse();
+
+    batch.addOperationsBuilder().getOperationBuilder().getConditionBuilder().setPreview(true);
+
+    assertThat(BatchRequest.isRead(batch.build())).isTrue();
+  }
+
   @Test
   void deliveryReport_failsInsteadOfTheLargestPossiblePop() {
-    StepResult largest = popped(PopLimit.ofAll(FRAME_BYTES, 1).totalBytes());
+    StepResult largest = popped(roomFor(1));
     Delivered report = Delivered.newBuilder()
         .addAcknowledged(NodeLabel.newBuilder().setName("n".repeat(1_000)))
         .build();

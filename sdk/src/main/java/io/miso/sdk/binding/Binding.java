@@ -89,6 +89,19 @@ public interface Binding {
    */
   CompletionStage<List<OpResult>> batch(String objectId, List<Part> parts);
 
+  /** Returns false if a batch only reads or is a preview, and so can safely be repeated. */
+  static boolean mayChange(List<Part> parts) {
+    boolean changes = false;
+    for (Part part : parts) {
+      if (part.op() instanceof Op.Require require
+          && require.condition() instanceof Condition.Preview) {
+        return false;
+      }
+      changes |= part.op().changes();
+    }
+    return changes;
+  }
+
   /** One operation of a batch. */
   record Part(CrdtRef crdt, Op op) {
 

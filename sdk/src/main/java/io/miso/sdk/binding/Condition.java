@@ -29,6 +29,9 @@ public sealed interface Condition {
   /** The CRDT or map field has a value. */
   record Equal(List<Op.Field> path, Element value) implements Condition {}
 
+  /** Returns the value that {@link Equal} would compare, or {@link OpResult.Done} if it would be refused. Its batch applies nothing. */
+  record Preview(List<Op.Field> path) implements Condition {}
+
   /** The CRDT has a version. */
   record Unchanged(String version) implements Condition {
     private static final int MAX_LENGTH = 64;

@@ -174,7 +174,7 @@ final class NodeBinding implements Binding {
         .map(part -> new BatchStep(key(part.crdt()), NodeUpdates.step(part.op())))
         .toList();
     CompletionStage<BatchOutcome> applied = open().batch(object(objectId), steps);
-    boolean changes = parts.stream().anyMatch(part -> part.op().changes());
+    boolean changes = Binding.mayChange(parts);
     return (changes ? NodeCall.CHANGE : NodeCall.READ)
         .told(applied)
         .thenApply(outcome -> Outcomes.answers(parts, outcome));

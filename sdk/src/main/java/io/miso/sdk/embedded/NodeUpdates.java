@@ -9,6 +9,7 @@ import io.miso.crdt.Value;
 import io.miso.node.operation.Condition.Absent;
 import io.miso.node.operation.Condition.Equal;
 import io.miso.node.operation.Condition.Once;
+import io.miso.node.operation.Condition.Preview;
 import io.miso.node.operation.Condition.Primary;
 import io.miso.node.operation.Condition.Unchanged;
 import io.miso.node.operation.OperationResult;
@@ -188,6 +189,8 @@ final class NodeUpdates {
       return new Absent(path(absent.path()));
     } else if (condition instanceof Condition.Equal equal) {
       return new Equal(path(equal.path()), value(equal.value()));
+    } else if (condition instanceof Condition.Preview preview) {
+      return new Preview(path(preview.path()));
     } else if (condition instanceof Condition.Unchanged unchanged) {
       return new Unchanged(unchanged.version());
     }

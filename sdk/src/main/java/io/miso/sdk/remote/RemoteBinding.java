@@ -161,7 +161,7 @@ final class RemoteBinding implements Binding {
   public CompletionStage<List<OpResult>> batch(String objectId, List<Part> parts) {
     return ask(
         OperationCodec.encode(objectId, parts),
-        parts.stream().anyMatch(part -> part.op().changes()),
+        Binding.mayChange(parts),
         settings.callTimeout(),
         response -> codec.decode(parts, response.getBatch()));
   }

@@ -240,6 +240,59 @@ interface EqualityContract {
   }
 
   @Test
+  default void requireEqual_seesOneElementThatItsBatchAddsInTwoForms() {
+    StatefulObject object = pair().objectHere();
+    Batch batch = object.batch();
+    batch.getORSet("set", ElementType.ELEMENT).addAsync(older(1));
+    ORSet<Part> set = batch.getORSet("set", PARTS);
+    set.addAsync(part(1));
+    assertThat(batch.requireEqual(set, Set.of(part(1))).tryApply()).isTrue();
+  }
+
+  @Test
+  default void requireEqual_appliesTheWritesOnceOrNotAtAll() {
+    StatefulObject object = pair().objectHere();
+    CrdtList<Part> list = object.getList("list", PARTS);
+    for (int expected : List.of(2, 1)) {
+      Batch batch = object.batch();
+      batch.getList("list", ElementType.ELEMENT).pushBackAsync(older(1));
+      assertThat(batch.requireEqual(list, List.of(part(expected))).tryApply())
+          .isEqualTo(expected == 1);
+    }
+    assertThat(object.getList("list", ElementType.ELEMENT).popFront()).contains(older(1));
+    assertThat(list.size()).isZero();
+  }
+
+  @Test
+  default void requireEqual_leavesTheErrorToTheFirstOperationThatFails() {
+    StatefulObject object = pair().objectHere();
+    object.getDocument("part", ElementType.ELEMENT).set(older(1));
+    Map.of(1, MisoException.InvalidRequest.class, 2, MisoException.ConditionFailed.class)
+        .forEach((id, error) -> {
+          Batch batch = object.batch();
+          Document<Part> document = batch.getDocument("part", PARTS);
+          batch.requireEqual(document, part(id));
+          document.appendAsync("/id", 1);
+          assertThatThrownBy(batch.requireEqual(document, part(id))::apply).isInstanceOf(error);
+        });
+  }
+
+  @Test
+  default void requireEqual_refusesAMapWithOneLargeSet() {
+    StatefulObject object = pair().objectHere();
+    ORMap<String> map = object.getORMap("map");
+    for (int i = 0; i < 100; i++) {
+      map.getORSet("a").add(i + "x".repeat(1_000));
+    }
+    Batch batch = object
+        .batch()
+        .requireEqual(map, Map.of("a", new Part[] {part(1)}), JacksonElements.of(Part[].class));
+    assertThatThrownBy(batch::apply)
+        .isInstanceOf(MisoException.LimitExceeded.class)
+        .hasMessageContaining("require its version");
+  }
+
+  @Test
   default void requireEqual_findsKeysAndMembersInAnotherForm() {
     ElementType<Instant> times = JacksonElements.of(Instant.class);
     Instant first = Instant.parse("2027-01-01T00:00:00Z");

@@ -5,21 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.miso.grpc.node.v1.SetPrimaryRequest;
 import io.miso.sdk.Batch;
+import io.miso.sdk.Element;
 import io.miso.sdk.ElementType;
 import io.miso.sdk.Lease;
 import io.miso.sdk.MaxRegister;
+import io.miso.sdk.MisoException;
 import io.miso.sdk.MisoException.ConditionFailed;
 import io.miso.sdk.ORSet;
 import io.miso.sdk.StatefulObject;
 import io.miso.sdk.Versioned;
+import io.miso.sdk.jackson.Jackson3Elements;
 import io.miso.testing.MisoNodes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -29,6 +34,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ConditionsSimTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
   private static final Duration SETTLED = Duration.ofSeconds(10);
+  private static final ElementType<Part> PARTS = Jackson3Elements.of(Part.class);
+
+  record Part(int id, int count) {}
+
+  private static Element older(int id) {
+    return Element.ofObject(Map.of("id", id));
+  }
 
   abstract static class WithPrimary {
     abstract MisoNodes nodes();
@@ -76,6 +88,23 @@ final class ConditionsSimTest {
               .batch()
               .requireUnchanged(object.getPNCounter("sum"), read.get(0).version()))))
           .containsOnlyOnce(true);
+    }
+
+    @Test
+    void recordsInAnOlderForm_areComparedAfterTheWritesOfTheBatch() {
+      nodes().advance(SETTLED);
+      await(on(0).getORSet("parts", ElementType.ELEMENT).addAsync(older(1)));
+
+      assertThat(race(object -> {
+            Batch batch = object.batch();
+            var unused = batch.getORSet("parts", ElementType.ELEMENT).addAsync(older(2));
+            batch.requireEqual(
+                object.getORSet("parts", PARTS), Set.of(new Part(1, 0), new Part(2, 0)));
+            return add(batch);
+          }))
+          .containsOnly(true);
+      nodes().advance(SETTLED);
+      assertThat(on(1).getPNCounter("sum").getValue()).isEqualTo(3);
     }
 
     @Test
@@ -239,6 +268,29 @@ final class ConditionsSimTest {
 
       assertThat(done).containsExactly("free", "claimed");
       assertThat(queue.getORSet("pending").getValue()).isEmpty();
+    }
+
+    @Test
+    void previewThatAFailoverLoses_leavesItsBatchSafeToRetry() {
+      nodes.advance(SETTLED);
+      int primary = primary();
+      StatefulObject object = on((primary + 1) % 3);
+      object.getLWWRegister("part", ElementType.ELEMENT).assign(older(1));
+      Supplier<CompletionStage<Boolean>> call = () ->
+          add(object.batch().requireEqual(object.getLWWRegister("part", PARTS), new Part(1, 0)));
+
+      nodes.cluster().pause(primary);
+      CompletionStage<Boolean> lost = call.get();
+      nodes.advance(Duration.ofMillis(100));
+      nodes.crash(primary);
+      nodes.advance(SETTLED);
+
+      assertThat(lost)
+          .failsWithin(Duration.ZERO)
+          .withThrowableThat()
+          .withCauseInstanceOf(MisoException.Unavailable.class);
+      assertThat(await(call.get())).isTrue();
+      assertThat(object.getPNCounter("sum").getValue()).isEqualTo(1);
     }
 
     @Test

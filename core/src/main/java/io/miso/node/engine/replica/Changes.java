@@ -356,6 +356,9 @@ public final class Changes {
     if (condition instanceof Condition.Equal equal) {
       return withState(state -> Conditions.equal(key.type(), state, equal));
     }
+    if (condition instanceof Condition.Preview preview) {
+      return withState(state -> Conditions.preview(key.type(), state, preview.path()));
+    }
     if (condition instanceof Condition.Unchanged unchanged) {
       return withVersion(version -> version.equals(unchanged.version())
           ? StepResult.DONE

@@ -72,12 +72,26 @@ final class Conditions {
   /** @param type the type that the caller named */
   static StepResult equal(CrdtType type, Crdt<?> visible, Condition.Equal condition) {
     List<Field> path = condition.path();
+    StepResult compared = preview(type, visible, path);
+    if (!(compared instanceof StepResult.Answer whole)) {
+      return compared;
+    }
+    return matches(innermost(type, path), whole.result(), condition.value())
+        ? StepResult.DONE
+        : failed(subject(path) + " is not equal to the expected one");
+  }
+
+  /**
+   * Returns the whole value at a path, or the reason why it cannot be compared.
+   *
+   * @param type the type that the caller named
+   */
+  static StepResult preview(CrdtType type, Crdt<?> visible, List<Field> path) {
     Crdt<?> value = at(visible, path);
     if (value == null) {
       return pathRefusal(type, visible, path);
     }
-    CrdtType inner = path.isEmpty() ? type : path.get(path.size() - 1).type();
-    if (COLLECTIONS.contains(inner) && value.weight() > MAX_COMPARED_WEIGHT) {
+    if (COLLECTIONS.contains(innermost(type, path)) && value.weight() > MAX_COMPARED_WEIGHT) {
       return TOO_LARGE;
     }
     OperationResult whole =
@@ -85,12 +99,13 @@ final class Conditions {
     if (whole instanceof StepResult.Refused refused) {
       return refused;
     }
-    if (whole instanceof OperationResult.Items page && page.items().size() < page.size()) {
-      return TOO_LARGE;
-    }
-    return matches(inner, whole, condition.value())
-        ? StepResult.DONE
-        : failed(subject(path) + " is not equal to the expected one");
+    return whole instanceof OperationResult.Items page && page.items().size() < page.size()
+        ? TOO_LARGE
+        : new StepResult.Answer(whole);
+  }
+
+  private static CrdtType innermost(CrdtType type, List<Field> path) {
+    return path.isEmpty() ? type : path.get(path.size() - 1).type();
   }
 
   private static String subject(List<Field> path) {

@@ -171,6 +171,7 @@ public final class StepCodec {
       case VERSION -> new Condition.Unchanged(condition.getVersion());
       case ONCE_TTL_MS -> new Condition.Once(condition.getOnceTtlMs());
       case PRIMARY -> new Condition.Primary();
+      case PREVIEW -> new Condition.Preview(path);
       case KIND_NOT_SET -> throw new FieldFault("condition", "unknown kind of condition");
     };
   }

@@ -5,7 +5,6 @@ import io.miso.sdk.ElementType;
 import io.miso.sdk.MisoException;
 import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.EvolvingType;
-import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.PlainValues;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -18,14 +17,14 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * The condition that a CRDT has a typed value. The node compares stored forms, so the SDK sends those of a {@link Prediction} if they decode to the expected value.
+ * The condition that a CRDT has a typed value. The node compares stored forms, so the SDK sends those of a {@link Preview} if they decode to the expected value.
  */
 final class Equality {
   private final Gathering batch;
   private final Place queued;
 
   /** True once an encoded value may be stored in another form. */
-  private boolean needsLookup;
+  private boolean needsPreview;
 
   Equality(Gathering batch, Place queued) {
     this.batch = batch;
@@ -77,7 +76,7 @@ final class Equality {
   private <E> Element encode(ElementType<E> type, E value) {
     Element encoding = type.encode(value);
     // Any record may be stored with members that its class lacks.
-    needsLookup = needsLookup
+    needsPreview = needsPreview
         || (type instanceof EvolvingType<E> evolving
             && (encoding instanceof Element.Json
                 || encoding instanceof Element.Array
@@ -86,17 +85,12 @@ final class Equality {
   }
 
   private void require(Element expected, Function<Content, Element> translation) {
-    if (!needsLookup) {
+    if (needsPreview) {
+      batch.requireTranslated(
+          queued, expected, whole -> translation.apply(new Content(queued.kind(), whole)));
+    } else {
       Conditions.require(queued, at -> new Condition.Equal(at.path(), expected));
-      return;
     }
-    batch.requireAfterLookup(
-        queued.root(),
-        earlier -> Lookup.at(
-            queued,
-            at -> Prediction.of(at, earlier)
-                .thenApply(content ->
-                    new Op.Require(new Condition.Equal(at.path(), translation.apply(content))))));
   }
 
   /** Translates a value that the type reads as a whole. */

@@ -1,7 +1,9 @@
 package io.miso.sdk.binding.proxy;
 
+import io.miso.sdk.Element;
 import io.miso.sdk.Watch;
 import io.miso.sdk.binding.Binding;
+import io.miso.sdk.binding.Condition;
 import io.miso.sdk.binding.CrdtRef;
 import io.miso.sdk.binding.Op;
 import io.miso.sdk.binding.OpResult;
@@ -16,6 +18,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the operations of a batch until all are applied together. */
@@ -23,27 +26,18 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
 
   private final String objectId;
 
-  /** Returns a condition, given the earlier operations of the batch on its CRDT. */
-  interface Deferred {
-    CompletionStage<Op> plan(CompletionStage<List<Op>> earlier);
-  }
-
   /**
    * The result of a call is that of its first operation.
    *
-   * @param deferred null unless the lookup for the operations starts when the batch is applied
+   * @param translation null unless the call is a comparison that needs a {@link Preview}
    */
   private record Call(
-      CrdtRef crdt,
-      CompletableFuture<List<Op>> ops,
-      @Nullable Deferred deferred) {}
+      CrdtRef crdt, CompletableFuture<List<Op>> ops, Preview.@Nullable Translation translation) {}
 
   private final List<Call> calls = new ArrayList<>();
 
   /** A plan that came from the binding; null if no call needs a lookup. */
   private @Nullable CompletionStage<?> lookup;
-
-  private boolean hasDeferred;
 
   private final List<OpResult.Stage<OpResult>> results = new ArrayList<>();
   private volatile boolean isApplied;
@@ -67,10 +61,16 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
     return add(new Call(crdt, plan.toCompletableFuture(), null), answer);
   }
 
-  /** Queues a condition that depends on a lookup. The lookup sees all calls that precede {@link #apply}. */
-  synchronized void requireAfterLookup(CrdtRef crdt, Deferred condition) {
-    var unused = add(new Call(crdt, new CompletableFuture<>(), condition), Function.identity());
-    hasDeferred = true;
+  /** Queues a comparison whose expected value may be stored in another form. */
+  synchronized void requireTranslated(
+      Place place, Element expected, Preview.Translation translation) {
+    CompletionStage<List<Op>> plan = Lookup.resolve(place)
+        .thenApply(at -> List.of(new Op.Require(new Condition.Equal(at.path(), expected))));
+    if (place.unresolved() != null) {
+      lookup = plan;
+    }
+    var unused =
+        add(new Call(place.root(), plan.toCompletableFuture(), translation), Function.identity());
   }
 
   private <T extends @Nullable Object> CompletionStage<T> add(
@@ -139,17 +139,10 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
       if (calls.isEmpty()) {
         return CompletableFuture.completedFuture(List.of());
       }
-      if (hasDeferred) {
-        startDeferred();
+      if (calls.stream().allMatch(call -> call.translation() == null)) {
+        return inTurn(() -> send(parts()));
       }
-      if (lookup == null) {
-        return order.next(this::sendAll);
-      }
-      Delivering delivery = delivering;
-      CompletionStage<List<Op>> all = opsOf(calls);
-      CompletionStage<List<Op>> planned = lookup.thenCompose(plan -> all);
-      return order.after(
-          delivery == null ? planned : delivery.required(planned), known -> sendAll());
+      return order.after(required(inTurn(this::translatedParts)), this::send);
     } catch (RuntimeException refused) {
       // Callers that wait for an operation get the same error as the caller of apply().
       tell(null, refused);
@@ -157,48 +150,59 @@ final class Gathering extends Way implements OpResult.Stage.Guard {
     }
   }
 
-  /** Precedes the queuing of the batch, because a lookup that is queued behind it would never start. */
-  private void startDeferred() {
-    Map<CrdtRef, List<Call>> byCrdt = new HashMap<>();
-    for (Call call : calls) {
-      List<Call> earlier = byCrdt.computeIfAbsent(call.crdt(), first -> new ArrayList<>());
-      Deferred deferred = call.deferred();
-      if (deferred == null) {
-        earlier.add(call);
-        continue;
-      }
-      CompletionStage<List<Op>> ops = opsOf(earlier);
-      lookup = order.next(() -> deferred.plan(ops)).whenComplete((op, failure) -> {
-        if (failure == null) {
-          call.ops().complete(List.of(op));
-        } else {
-          call.ops().completeExceptionally(failure);
-        }
-      });
+  /** Makes a call once the operations of all calls are known, and the client's earlier calls are sent. */
+  private <T> CompletionStage<T> inTurn(Supplier<CompletionStage<T>> call) {
+    if (lookup == null) {
+      return order.next(call);
     }
+    CompletionStage<List<List<Op>>> all =
+        Lookup.all(calls.stream().<CompletionStage<List<Op>>>map(Call::ops).toList());
+    return order.after(required(lookup.thenCompose(plan -> all)), known -> call.get());
   }
 
-  private static CompletionStage<List<Op>> opsOf(List<Call> calls) {
-    return Lookup.all(calls.stream().<CompletionStage<List<Op>>>map(Call::ops).toList())
-        .thenApply(planned -> planned.stream().flatMap(List::stream).toList());
+  private <T> CompletionStage<T> required(CompletionStage<T> input) {
+    Delivering delivery = delivering;
+    return delivery == null ? input : delivery.required(input);
   }
 
-  /** The operations of all calls must be known. */
-  private CompletionStage<List<OpResult>> sendAll() {
+  private List<Binding.Part> parts() {
     List<Binding.Part> parts = new ArrayList<>();
-    List<Integer> firsts = new ArrayList<>();
     for (Call call : calls) {
-      firsts.add(parts.size());
       for (Op op : call.ops().join()) {
         parts.add(new Binding.Part(call.crdt(), op));
       }
     }
+    return parts;
+  }
+
+  private CompletionStage<List<Binding.Part>> translatedParts() {
+    Map<Integer, Preview.Translation> translations = new HashMap<>();
+    int index = 0;
+    for (Call call : calls) {
+      Preview.Translation translation = call.translation();
+      if (translation != null) {
+        translations.put(index, translation);
+      }
+      index += call.ops().join().size();
+    }
+    return Preview.translate(binding, objectId, parts(), translations);
+  }
+
+  /** Returns one result per call. */
+  private CompletionStage<List<OpResult>> send(List<Binding.Part> parts) {
     Delivering delivery = delivering;
-    CompletionStage<List<OpResult>> sent =
-        delivery != null && parts.stream().anyMatch(part -> part.op().changes())
-            ? delivery.batch(objectId, parts)
-            : binding.batch(objectId, parts);
-    return sent.thenApply(all -> firsts.stream().map(all::get).toList());
+    CompletionStage<List<OpResult>> sent = delivery != null && Binding.mayChange(parts)
+        ? delivery.batch(objectId, parts)
+        : binding.batch(objectId, parts);
+    return sent.thenApply(all -> {
+      List<OpResult> firsts = new ArrayList<>(calls.size());
+      int index = 0;
+      for (Call call : calls) {
+        firsts.add(all.get(index));
+        index += call.ops().join().size();
+      }
+      return firsts;
+    });
   }
 
   /** Completes the operations' stages. Needs no lock, because the batch is closed by now. */

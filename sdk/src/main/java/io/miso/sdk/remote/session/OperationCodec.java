@@ -151,6 +151,9 @@ public final class OperationCodec {
     } else if (condition instanceof Condition.Equal equal) {
       equal.path().forEach(field -> encoded.addPath(field(field)));
       return encoded.setEqual(ElementCodec.encode(equal.value()));
+    } else if (condition instanceof Condition.Preview preview) {
+      preview.path().forEach(field -> encoded.addPath(field(field)));
+      return encoded.setPreview(true);
     } else if (condition instanceof Condition.Unchanged unchanged) {
       return encoded.setVersion(unchanged.version());
     }
