@@ -62,12 +62,14 @@ final class ObservedOperations {
     });
   }
 
-  /** Wraps the reply to a batch. */
+  /** Wraps the reply to a batch. The steps of a preview count as reads. */
   Reply<BatchOutcome> batch(List<BatchStep> steps, Reply<BatchOutcome> reply) {
-    return new ObservedReply<>(reply, steps.get(0).key().type(), true, (told, outcome) -> {
+    boolean applies = !BatchStep.arePreview(steps);
+    return new ObservedReply<>(reply, steps.get(0).key().type(), applies, (told, outcome) -> {
       String result =
           outcome instanceof BatchOutcome.Refused refused ? result(refused.refused()) : DONE;
-      steps.forEach(step -> told.ended(step.key().type(), isChange(step.step()), result, 1));
+      steps.forEach(
+          step -> told.ended(step.key().type(), applies && isChange(step.step()), result, 1));
     });
   }
 

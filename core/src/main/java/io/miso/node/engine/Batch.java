@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, BatchOutcome> {
 
   /** The refusals that a preview skips. The real batch reports them, unless one of its conditions fails first. */
-  private static final Set<Reason> LEFT_TO_THE_BATCH =
-      EnumSet.of(Reason.INVALID, Reason.WRONG_TYPE, Reason.OUT_OF_RANGE, Reason.LIMIT);
+  private static final Set<Reason> LEFT_TO_THE_BATCH = EnumSet.of(
+      Reason.INVALID, Reason.WRONG_TYPE, Reason.OUT_OF_RANGE, Reason.RIGHTS, Reason.LIMIT);
 
   Request request(@Nullable RestoreMode mode, CompletableFuture<BatchOutcome> reply) {
     Set<String> names = new LinkedHashSet<>();
@@ -68,9 +68,7 @@ record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, Batch
 
   @Override
   public BatchOutcome apply(ObjectTransaction transaction) {
-    return steps.stream().anyMatch(step -> step.step().isPreview())
-        ? preview(transaction)
-        : perform(transaction);
+    return BatchStep.arePreview(steps) ? preview(transaction) : perform(transaction);
   }
 
   /** Runs the steps and discards their changes. */
@@ -80,12 +78,12 @@ record Batch(List<BatchStep> steps) implements Function<ObjectTransaction, Batch
       StepResult result = transaction.perform(step.key().name(), step.key().type(), step.step());
       if (result instanceof StepResult.Refused refused
           && !LEFT_TO_THE_BATCH.contains(refused.refused().reason())) {
-        transaction.discard();
+        transaction.abandon();
         return new BatchOutcome.Refused(results.size(), refused.refused());
       }
       results.add(result instanceof StepResult.Answer ? result : StepResult.DONE);
     }
-    transaction.discard();
+    transaction.abandon();
     return new BatchOutcome.Applied(results);
   }
 

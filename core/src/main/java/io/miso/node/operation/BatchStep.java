@@ -1,5 +1,6 @@
 package io.miso.node.operation;
 
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,5 +13,16 @@ public record BatchStep(CrdtKey key, Step step, @Nullable SessionRequest request
 
   public BatchStep(CrdtKey key, Step step) {
     this(key, step, null);
+  }
+
+  /** Returns true if a batch has a {@link Condition.Preview}, and so applies nothing. */
+  public static boolean arePreview(List<BatchStep> steps) {
+    for (BatchStep each : steps) {
+      if (each.step instanceof Step.Require require
+          && require.condition() instanceof Condition.Preview) {
+        return true;
+      }
+    }
+    return false;
   }
 }

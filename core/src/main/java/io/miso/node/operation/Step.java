@@ -49,11 +49,6 @@ public sealed interface Step {
   /** Is refused, together with its batch, unless a condition holds. It counts as a write, so that it runs on the function's primary. */
   record Require(Condition condition) implements Step {}
 
-  /** Returns true for a {@link Condition.Preview}. */
-  default boolean isPreview() {
-    return this instanceof Require require && require.condition() instanceof Condition.Preview;
-  }
-
   /** Returns true if the step is neither a read nor a mere test. */
   default boolean mayChange() {
     return this instanceof Require require

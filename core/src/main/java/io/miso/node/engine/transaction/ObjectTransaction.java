@@ -143,6 +143,12 @@ public final class ObjectTransaction implements Transaction {
     changes = new UncommittedChanges(object);
   }
 
+  /** Like {@link #discard}, and fetches no rights for the discarded updates. */
+  public void abandon() {
+    discard();
+    attempts.clear();
+  }
+
   /** Returns the results that were recorded for a request; null if it has not been applied. */
   @Nullable
   public List<StepResult> recorded(CrdtKey key, SessionRequest request) {

@@ -115,6 +115,22 @@ final class BatchesCoreTest {
   }
 
   @Test
+  void preview_createsNoBoundedCounter() {
+    CrdtKey stock = new CrdtKey(OBJECT, "stock", CrdtType.BOUNDED_COUNTER);
+
+    assertThat(batch(List.of(
+            new BatchStep(stock, new Step.Change(new Update.CounterAdd(5))),
+            new BatchStep(stock, new Step.Change(new Update.Spread(Update.Spread.Mode.ONCE))),
+            new BatchStep(stock, new Step.Change(new Update.CounterSubtract(9))),
+            new BatchStep(stock, new Step.Require(new Condition.Preview(List.of()))))))
+        .isInstanceOf(BatchOutcome.Applied.class);
+
+    assertThat(
+            batch(List.of(new BatchStep(stock, new Step.Require(new Condition.Absent(List.of()))))))
+        .isInstanceOf(BatchOutcome.Applied.class);
+  }
+
+  @Test
   void batchWhosePopsExceedTheirLimitTogether_appliesNothing() {
     batch(List.of(
         new BatchStep(LIST, new Step.Change(new Update.Push(JOB, false))),
