@@ -81,7 +81,9 @@ final class ChangeRequests {
 
   private void executeWhenSettled(SetPrimaryRequest request, Consumer<String> outcome) {
     Route route = core.primaries.route(request.getFunction());
-    if (route.kind() == Route.Kind.WAITING && !request.getForce() && postponed.size() < MAX_OPEN) {
+    // The routes of a closed table never change, and this core does not get the next table.
+    boolean willSettle = route.kind() == Route.Kind.WAITING && !core.primaries.isClosed();
+    if (willSettle && !request.getForce() && postponed.size() < MAX_OPEN) {
       postponed.add(() -> executeWhenSettled(request, outcome));
       return;
     }

@@ -119,7 +119,7 @@ public final class Primaries {
     stored.stream()
         .filter(PrimaryAssignment::getIsAlone)
         .forEach(each -> alone.add(each.getFunction()));
-    suspendAll(Route.Kind.WAITING, "this node is starting");
+    suspendAll("this node is starting");
   }
 
   /** Returns the table of a node that has no primaries and stores none. */
@@ -127,20 +127,25 @@ public final class Primaries {
     return new Primaries("", Map.of(), List.of(), assignments -> {});
   }
 
-  /** Stops serving, because the node takes a new id. Returns the assignments for its next table. */
+  /** Stops serving, because the node takes a new id. Commands wait for its next table. Returns the assignments for that table. */
   public synchronized List<PrimaryAssignment> close() {
     isClosed = true;
-    suspendAll(Route.Kind.UNAVAILABLE, "this node is rejoining the cluster");
+    suspendAll("this node is rejoining the cluster");
     announceChange();
     return encode();
   }
 
-  private void suspendAll(Route.Kind kind, String fault) {
+  synchronized boolean isClosed() {
+    return isClosed;
+  }
+
+  private void suspendAll(String fault) {
     Map<String, Route> suspended = new HashMap<>();
     for (Assignment each : assignments.values()) {
       if (each.hasPrimary()) {
         suspended.put(
-            each.function(), new Route(kind, each, each.name().equals(nodeName), null, fault));
+            each.function(),
+            new Route(Route.Kind.WAITING, each, each.name().equals(nodeName), null, fault));
       }
     }
     routes = suspended;
