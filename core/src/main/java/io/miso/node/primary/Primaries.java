@@ -141,6 +141,10 @@ public final class Primaries {
 
   private void suspendAll(String fault) {
     Map<String, Route> suspended = new HashMap<>();
+    for (String function : reserved) {
+      suspended.put(
+          function, new Route(Route.Kind.WAITING, route(function).assignment(), true, null, fault));
+    }
     for (Assignment each : assignments.values()) {
       if (each.hasPrimary()) {
         suspended.put(
