@@ -87,6 +87,24 @@ def test_unanswered_groups_are_resent_before_anything_else() -> None:
     assert groups_of(core) + groups_of(core) == [(1, 4)]
 
 
+@pytest.mark.parametrize("outage", [None, "resumed", "new session"])
+def test_a_request_follows_earlier_operations_but_not_later_ones(outage: str | None) -> None:
+    core, told = session(), Told()
+    welcome(core, sequence=True, unanswered=1)
+    if outage:
+        core.lost("cut", 0.0)
+    core.submit([told.call() for _ in range(3)], 0.0)
+    core.ask(Question(wire.Request(delete_object=wire.DeleteObject()), True, 10.0), 0.0)
+    core.submit([told.call() for _ in range(3)], 0.0)
+    if outage:
+        welcome(core, resumed=outage == "resumed", sequence=True, unanswered=1)
+    number = 0
+    while not (frame := sent_by(core)).HasField("request"):
+        number = frame.operations.groups[0].first
+        answer(core, 0, number)
+    assert number in (3, 4)  # it may be the turn of one later operation
+
+
 def test_results_are_confirmed_only_to_a_node_that_commits() -> None:
     core, told = three_in_flight()
     answer(core, 0, 1)

@@ -42,6 +42,7 @@ class Call:
         "deadline",
         "operation",
         "parts",
+        "position",
         "reply",
         "report",
         "report_revision",
@@ -52,6 +53,8 @@ class Call:
 
     #: Set when the call is submitted.
     deadline: float
+    #: Orders the call and the requests of its session; set when the call is submitted.
+    position: int
     #: Set when a sequence sends the call.
     slot: int
     #: Orders the calls of different lanes; set when the call is added to its lane.
@@ -121,6 +124,7 @@ class Question:
         "deadline",
         "is_under_way",
         "number",
+        "position",
         "reply",
         "request",
         "revision",
@@ -140,6 +144,8 @@ class Question:
         self.weight = max(1, len(request.batch.operations))
         #: 0 until it is sent.
         self.number = 0
+        #: The request is sent after the calls with a lower position.
+        self.position = 0
         self.is_under_way = False
         self.deadline = 0.0
         self.reply: Callable[[wire.Response | MisoError], object] | None = None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import OrderedDict, deque
 from collections.abc import Callable, Iterable, Iterator
 from itertools import islice
@@ -191,6 +192,9 @@ class References:
 
 
 class Lanes:
+    #: The lanes take turns, so their calls have no common order for a request to wait for.
+    next_position = math.inf
+
     def __init__(self, window: Window, endings: Endings, call_timeout: float) -> None:
         self._window = window
         self._endings = endings

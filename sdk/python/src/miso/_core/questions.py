@@ -79,8 +79,11 @@ class Questions:
             question.deadline = math.inf
             self._queue.appendleft(question)
 
-    def next_frame(self, unanswered: int, frame_bytes: int) -> wire.ClientFrame | None:
-        while self._queue and self._window.free > 0:
+    def next_frame(
+        self, unanswered: int, frame_bytes: int, next_call: float
+    ) -> wire.ClientFrame | None:
+        """:param next_call: the position of the next operation to send; later requests wait"""
+        while self._queue and self._window.free > 0 and self._queue[0].position < next_call:
             confirmed = next(iter(self._changing)) - 1 if self._changing else self._highest
             self._confirm(confirmed)
             question = self._queue[0]

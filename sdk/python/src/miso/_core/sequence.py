@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import deque
 from collections.abc import Callable, Iterable
 
@@ -53,6 +54,13 @@ class Sequence:
     @property
     def is_resending(self) -> bool:
         return bool(self._to_resend)
+
+    @property
+    def next_position(self) -> float:
+        """The position of the next call to send on this stream. Later requests wait for it."""
+        if self._to_resend:
+            return self._to_resend[0][1].position
+        return self._queue[0].position if self._queue else math.inf
 
     @property
     def has_to_confirm(self) -> bool:

@@ -54,6 +54,7 @@ class Session:
         self._revision = LATEST_REVISION
         #: Whether the latest welcome announced ``Operation.variants``.
         self.finds_variants = False
+        self._last_position = 0
         self._is_turn_of_questions = False
         self._is_leaving = False
         self._leaves_at_once = False
@@ -106,8 +107,10 @@ class Session:
         if self._revision < LATEST_REVISION and self.is_up:
             calls = self._supported(calls)
         deadline = now + self._patience()
+        position = self._next_position()
         for call in calls:
             call.deadline = deadline
+            call.position = position
         if self._link.is_up and self.waiting + len(calls) <= self._settings.waiting:
             self._questions.registers()
             self._operations.add(calls)
@@ -128,7 +131,12 @@ class Session:
             question.end(refusal)
             return
         patience = question.timeout if self.is_up else self._patience_while_away()
+        question.position = self._next_position()
         self._questions.add(question, now + patience)
+
+    def _next_position(self) -> int:
+        self._last_position += 1
+        return self._last_position
 
     def watch(self, watching: Watching) -> None:
         if self._link.is_over:
@@ -161,6 +169,8 @@ class Session:
         assert isinstance(sequence, Sequence)
         if last_number > sequence.last_number:
             self._questions.registers()
+            if in_flight is not None:
+                in_flight.position = self._next_position()
             sequence.skip_to(last_number, in_flight)
             self._committed(commit)
 
@@ -272,7 +282,8 @@ class Session:
         return frame or self._next_control_frame()
 
     def _next_question(self) -> bytes | None:
-        frame = self._questions.next_frame(self._limits.unanswered, self._limits.frame_bytes)
+        limits, next_call = self._limits, self._operations.next_position
+        frame = self._questions.next_frame(limits.unanswered, limits.frame_bytes, next_call)
         return None if frame is None else frame.SerializeToString()
 
     def _next_control_frame(self) -> bytes | None:
