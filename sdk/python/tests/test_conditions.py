@@ -6,7 +6,7 @@ import asyncio
 import pickle
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from datetime import UTC, datetime
+from datetime import UTC, date, datetime
 from typing import Any
 
 import pytest
@@ -16,11 +16,11 @@ import miso
 from miso import _patches as patches
 from miso import aio
 from miso._conditions import absent
-from miso._equality import equal
-from miso._places import DOCUMENT, LWW_REGISTER, OR_SET, PN_COUNTER, Ask, Place, Planned
+from miso._places import DOCUMENT, PN_COUNTER, Place
 from miso._requests import Gathering, Reporting
 from miso._wire import session_pb2 as wire
-from miso.elements import ANY, element_type, encode
+from miso.batches import BatchCrdts
+from miso.elements import ANY, encode
 from pytest_miso import Function
 
 
@@ -301,33 +301,136 @@ def test_a_comparison_follows_an_expiry_time(node: miso.Miso, year: int, ids: li
     assert batch.require_equal(batch.or_set("s", Item), [Item(id) for id in ids]).try_apply()
 
 
-def test_a_set_is_read_together_with_the_search_for_an_addition() -> None:
-    place = Place.of("", "s", OR_SET)
-    operation = wire.Operation(add_element=encode({"id": 1, "count": 0}), variants="010")
-    addition: Ask[Any] = Ask(place.crdt, bool, ("done",), 0, operation.SerializeToString())
-    call = equal(place, element_type(Item), [Item(1)], lambda: [addition])
-    assert isinstance(call, Planned)
-    [count] = call.next_lookups(finds_variants=True)
-    count.told = wire.Result(count=0)
-    read, search = call.next_lookups(finds_variants=True)
-    read.told = search.told = wire.Result(values={})
-    assert call.next_lookups(finds_variants=True) == []
-    assert len(call.steps) == 1
+def test_an_element_that_its_batch_adds_in_two_forms_counts_once(node: miso.Miso) -> None:
+    batch = node.stateful_object("order").batch()
+    batch.or_set("s").add({"id": 1})
+    items = batch.or_set("s", Item)
+    items.add(Item(1))
+    assert batch.require_equal(items, {Item(1)}).try_apply()
+
+
+def test_the_writes_before_a_comparison_are_applied_once_or_not_at_all(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    items = order.list_("list", Item)
+    for expected in (2, 1):
+        batch = order.batch()
+        batch.list_("list").push_back({"id": 1})
+        assert batch.require_equal(items, [Item(expected)]).try_apply() == (expected == 1)
+    assert order.list_("list").pop_front() == {"id": 1}
+    assert items.size() == 0
+
+
+def test_the_writes_before_a_comparison_keep_their_results(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    for id in (1, 2):
+        order.list_("list").push_back({"id": id})
+    batch = order.batch()
+    items = batch.list_("list", Item)
+    popped, renewed, size = items.pop_front(), items.get_and_renew(60), items.push_back(Item(3))
+    batch.require_equal(items, [Item(2), Item(3)]).apply()
+    assert (popped.result(), renewed.result(), size.result()) == (Item(1), [Item(2)], 2)
+
+
+@pytest.mark.parametrize(("id", "error"), [(1, miso.InvalidRequest), (2, miso.ConditionFailed)])
+def test_the_first_operation_that_fails_gives_the_error(
+    node: miso.Miso, id: int, error: type[Exception]
+) -> None:
+    order = node.stateful_object("order")
+    order.document("d").set({"id": 1})
+    batch = order.batch()
+    document = batch.document("d", Item)
+    batch.require_equal(document, Item(id))
+    document.append("/id", 1)
+    with pytest.raises(error):
+        batch.require_equal(document, Item(id)).apply()
+
+
+def test_a_map_with_one_large_set_is_refused(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    for i in range(100):
+        order.or_map("m").or_set("a").add(f"{i}{'x' * 1000}")
+    with pytest.raises(miso.LimitExceeded, match="require its version"):
+        order.batch().require_equal(order.or_map("m"), {"a": [Item(1)]}, list[Item]).apply()
+
+
+def test_a_str_key_is_encoded_with_its_type_unless_that_rejects_it(node: miso.Miso) -> None:
+    order = node.stateful_object("order")
+    prefixed = miso.ElementType("user:".__add__, lambda stored: stored.removeprefix("user:"))
+    order.or_map("m", prefixed).pn_counter("ann").add()
+    order.sorted_set("s", prefixed).put("ann", 1)
+    for crdt in (order.or_map("m", prefixed), order.sorted_set("s", prefixed)):
+        assert holds(order, crdt, {"ann": 1})
+        assert not holds(order, crdt, {"user:ann": 1})
+
+    days = order.sorted_set("days", miso.ElementType(date.isoformat, date.fromisoformat))
+    days.put(date(2027, 1, 2), 1)
+    assert holds(order, days, {"2027-01-02": 1})
+    with pytest.raises(miso.InvalidRequest):
+        holds(order, order.sorted_set("days", datetime), {1: 1})
+
+
+def test_one_preview_has_the_earlier_writes_to_the_compared_names() -> None:
+    batch = BatchCrdts("o").delivery().once("id", 60)
+    items, register = batch.or_set("s", Item), batch.lww_register("r", Item)
+    batch.or_set("s").add("earlier")
+    batch.pn_counter("s").add()
+    batch.pn_counter("other").add()
+    items.size()
+    batch.require_absent(items).require_equal(items, [Item(1)])
+    batch.or_set("s").add("later")
+    register.assign(Item(1))
+    batch.require_equal(register, Item(1))
+
+    preview = batch._batch.preview(1)
+    assert preview is not None
+    assert (preview.changes, preview.revision, preview.timeout) == (False, 3, 1)
+    assert not preview.request.batch.HasField("delivery")
+    request = wire.Operation(condition=wire.Condition(preview=True))
+    assert [(each.name, each.operation) for each in preview.request.batch.operations] == [
+        ("s", wire.Operation(add_element=encode("earlier"))),
+        ("s", wire.Operation(add=1)),
+        ("s", request),
+        ("r", wire.Operation(assign=encode({"id": 1, "count": 0}))),
+        ("r", request),
+    ]
+
+
+@pytest.mark.parametrize("count", [0, 1])
+def test_a_failed_preview_is_never_unconfirmed(count: int) -> None:
+    batch = BatchCrdts("o")
+    preview = batch.require_equal(batch.lww_register("r", Item), Item(1))._batch.preview(1)
+    assert preview is not None
+    lost = wire.Result(refusal=wire.Refusal(reason=wire.Refusal.INTERNAL))
+    with pytest.raises(miso.Unavailable, match="was not sent"):
+        preview.answer(wire.Response(batch=wire.BatchResults(results=[lost] * count)))
+
+
+def test_a_batch_that_is_cancelled_in_its_preview_is_not_sent(miso_function: Function) -> None:  # noqa: ARG001
+    async def run() -> None:
+        async with aio.connect() as node:
+            order = node.stateful_object("order")
+            batch = order.delivery().batch()
+            assigned = batch.lww_register("r").assign({"id": 1})
+            batch.require_equal(batch.lww_register("r", Item), Item(1))
+            applying = asyncio.create_task(batch.apply())
+            await asyncio.sleep(0)
+            applying.cancel()
+            await asyncio.wait([applying])
+            with pytest.raises(miso.Unavailable, match="was not sent"):
+                assigned.result()
+            with pytest.raises(miso.Unavailable, match="was not sent"):
+                await batch.report()
+            assert await order.list() == []
+
+    asyncio.run(run())
 
 
 @pytest.mark.parametrize(("of", "value"), [(str, "a"), (int | str, 1), (None, {"id": 1})])
-def test_a_value_with_one_form_is_compared_without_a_read(of: Any, value: Any) -> None:
-    place = Place.of("", "r", LWW_REGISTER)
-    assert not equal(place, element_type(of), value, list).is_planned
-
-
-@pytest.mark.parametrize(("size", "is_read"), [(10_000, True), (10_001, False)])
-def test_a_large_set_is_not_read(size: int, is_read: bool) -> None:
-    call = equal(Place.of("", "s", OR_SET), element_type(Item), [Item(1)], list)
-    assert isinstance(call, Planned)
-    [count] = call.next_lookups(finds_variants=True)
-    count.told = wire.Result(count=size)
-    assert bool(call.next_lookups(finds_variants=True)) == is_read
+def test_a_value_with_one_form_is_compared_without_a_preview(of: Any, value: Any) -> None:
+    batch = BatchCrdts("o")
+    batch.require_equal(batch.lww_register("r", of), value)
+    assert batch._batch.planned() == []
+    assert batch._batch.preview(1) is None
 
 
 def test_a_failed_condition_leaves_the_with_block(node: miso.Miso) -> None:
@@ -340,6 +443,22 @@ def test_a_failed_condition_leaves_the_with_block(node: miso.Miso) -> None:
     with pytest.raises(miso.InvalidRequest, match="must belong to the batch's object"):
         order.batch().require_absent(node.stateful_object("other").pn_counter("sum"))
     assert order.list() == []
+
+
+def test_a_batch_and_a_deletion_follow_the_calls_of_earlier_tasks(miso_function: Function) -> None:  # noqa: ARG001
+    async def run() -> None:
+        async with aio.connect() as node:
+            order = node.stateful_object("order")
+            tags = order.or_set("s")
+            for count in (1, 2, 1, 3, 3000):
+                batch = order.batch()
+                size = batch.or_set("s").size()
+                await asyncio.gather(*map(tags.add, range(count)), batch.apply())
+                assert size.result() == count
+                await asyncio.gather(tags.add("last"), order.delete())
+                assert await tags.size() == 0
+
+    asyncio.run(run())
 
 
 def test_an_older_node_gets_no_condition(mock_node: MockNode) -> None:

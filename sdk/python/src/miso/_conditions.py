@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 from typing import TYPE_CHECKING, Any, Protocol
 
 from . import _ends as ends
@@ -65,22 +66,51 @@ def read_versioned[V](
     return _VersionedOutcome(batch.add(place.value(read)), batch.add(version))
 
 
-class _Condition(Revision3Ask[None]):
-    """A test, which is sent like a write but leaves the tested value as it is."""
+class Condition(Revision3Ask[None]):
+    """A test of a resolved place. It is sent like a write, but leaves the tested value as it is."""
 
     __slots__ = ()
 
-    @property
-    def is_write(self) -> bool:
-        return False
+    def __init__(self, place: Place, **kind: Any) -> None:
+        super().__init__(place.crdt, lambda _: None, ("done",), 0, _encoded(place, **kind))
+
+
+class Comparison(Condition):
+    """A test for a value that may be stored in another form, which a preview has to find."""
+
+    __slots__ = ("_place", "_translation")
+
+    def __init__(
+        self, place: Place, expected: wire.Value, translation: Callable[[wire.Result], wire.Value]
+    ) -> None:
+        """:param translation: returns the value to expect, given the stored one"""
+        super().__init__(place, equal=expected)
+        self._place = place
+        self._translation = translation
+
+    def preview(self) -> Ask[None]:
+        """Returns the request for the stored value. Its ``result()`` updates the expected one."""
+        place = self._place
+        operation = _encoded(place, preview=True)
+        expected = (place.kind.result, "done")
+        return Revision3Ask(place.crdt, self._translate, expected, 0, operation, changes=False)
+
+    def _translate(self, stored: wire.Result) -> None:
+        if not stored.HasField("done"):  # otherwise the batch gets the node's refusal
+            self.operation = _encoded(self._place, equal=self._translation(stored))
+
+
+def _encoded(place: Place, **kind: Any) -> bytes:
+    return wire.Operation(condition=wire.Condition(path=place.path, **kind)).SerializeToString()
+
+
+def once_resolved(place: Place, make: Callable[[Place], Condition]) -> Ask[None]:
+    """Returns a condition on the place with each key in its stored form."""
+    return place.planned(make) if any(place.key_forms()) else make(place)
 
 
 def require(place: Place, **kind: Any) -> Ask[None]:
-    def ask(resolved: Place) -> Ask[None]:
-        operation = wire.Operation(condition=wire.Condition(path=resolved.path, **kind))
-        return _Condition(place.crdt, lambda _: None, ("done",), 0, operation.SerializeToString())
-
-    return place.planned(ask, is_write=False) if any(place.key_forms()) else ask(place)
+    return once_resolved(place, partial(Condition, **kind))
 
 
 def absent(place: Place) -> Ask[None]:

@@ -103,35 +103,6 @@ def change(place: Place, of: ElementType[Any], stored: Plain, old: Plain, result
     return _patch(place, operations, _nothing, "done")
 
 
-def patched(document: Plain, operations: list[dict[str, Plain]]) -> Plain:
-    """Returns a document after the edits of a batch; any value if the node will refuse one."""
-    for edit in operations:
-        names = [each.replace("~1", "/").replace("~0", "~") for each in edit["path"].split("/")]
-        document = _edited(document, names[1:], edit["op"], edit["value"])
-    return document
-
-
-def _edited(part: Plain, path: list[str], op: str, value: Plain) -> Plain:
-    if not path:
-        if op == "increment" and isinstance(part, int | float | None):
-            return (part or 0) + value if isinstance(value, int | float) else part
-        if op == "append" and isinstance(part, list | None):
-            return [*(part or ()), value]
-        return part if op == "default" and part is not None else value
-    name, *rest = path
-    if op == "insert" and not rest and isinstance(part, list | None):
-        items = part or []
-        return [*items[: int(name)], value, *items[int(name) :]]
-    if isinstance(part, list) and name.isdecimal() and (index := int(name)) < len(part):
-        edited = [] if op == "unset" and not rest else [_edited(part[index], rest, op, value)]
-        return [*part[:index], *edited, *part[index + 1 :]]
-    if not isinstance(part, dict) or (name in part and op == "default" and not rest):
-        return part
-    if op == "unset" and (not rest or name not in part):
-        return {other: member for other, member in part.items() if other != name}
-    return {**part, name: _edited(part.get(name), rest, op, value)}
-
-
 def _mark(operation: dict[str, Plain], path: str, array: Plain) -> None:
     """Tells the node the declared type of an array."""
     if isinstance(array, LocalParts):

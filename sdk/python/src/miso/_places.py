@@ -93,11 +93,6 @@ class Ask[T](Call, Outcome[T]):
         self.read = read
         self.expected = expected
 
-    @property
-    def is_write(self) -> bool:
-        """Unlike ``changes``, this is False for a condition."""
-        return self.changes
-
     def result(self) -> T:
         if self.told is None:
             raise RuntimeError(
@@ -165,14 +160,9 @@ class Planned[T](Ask[T]):
     is_planned = True
 
     def __init__(
-        self,
-        crdt: Crdt,
-        plan: Plan[list[Ask[T]]],
-        shortcut: Ask[T] | None = None,
-        *,
-        is_write: bool = True,
+        self, crdt: Crdt, plan: Plan[list[Ask[T]]], shortcut: Ask[T] | None = None
     ) -> None:
-        super().__init__(crdt, itself, (), changes=is_write)
+        super().__init__(crdt, itself, ())
         self._plan: Plan[list[Ask[T]]] | None = plan
         #: Replaces the plan if the node finds variants itself.
         self._shortcut = shortcut
@@ -183,10 +173,6 @@ class Planned[T](Ask[T]):
         self.prelude: list[Ask[Any]] = []
         #: Applied to each step, for example to add a TTL.
         self.adjustments: list[Callable[[Ask[Any]], None]] = []
-
-    @property
-    def is_looking_up(self) -> bool:
-        return self._plan is not None
 
     def next_lookups(self, finds_variants: bool) -> list[Ask[Any]]:
         """Returns no lookups once the steps are known, or a lookup has failed."""
@@ -456,13 +442,13 @@ class Place:
         yield [*other_lookups, *lookups]
         return [form for form, lookup in zip(forms, lookups, strict=True) if lookup.result()]
 
-    def planned[T](self, make: Callable[[Place], Ask[T]], *, is_write: bool = True) -> Planned[T]:
+    def planned[T](self, make: Callable[[Place], Ask[T]]) -> Planned[T]:
         """Returns a call whose operation is made for the resolved place."""
 
         def plan() -> Plan[list[Ask[T]]]:
             return [make((yield from self.resolve()))]
 
-        return Planned(self.crdt, plan(), is_write=is_write)
+        return Planned(self.crdt, plan())
 
     def with_element[T](
         self,
@@ -475,9 +461,7 @@ class Place:
         """Returns an operation on an encoded element or key, in the form in which it is stored."""
         ask = make(self, element)  # also validates the arguments
         forms = of._forms(element)
-        if forms is None:
-            return ask
-        return Planned(self.crdt, self._plan(make, forms, every_form), is_write=ask.is_write)
+        return ask if forms is None else Planned(self.crdt, self._plan(make, forms, every_form))
 
     def adding[T](self, make: Callable[..., Ask[T]], of: ElementType[Any], value: Any) -> Ask[T]:
         """Returns an addition to a set. If possible, the node finds the stored form itself."""
@@ -745,10 +729,8 @@ class Place:
         return f"{self.kind.name} {self.crdt[1]!r}{keys}"
 
 
-def _once_resolved(method: Callable[..., Ask[Any]], *, is_write: bool = True) -> Any:
-    return lambda self, *arguments: self.planned(
-        lambda place: method(place, *arguments), is_write=is_write
-    )
+def _once_resolved(method: Callable[..., Ask[Any]]) -> Any:
+    return lambda self, *arguments: self.planned(lambda place: method(place, *arguments))
 
 
 class _UnresolvedPlace(Place):
@@ -775,9 +757,9 @@ class _UnresolvedPlace(Place):
 
     # All methods that put the path into an operation.
     _change = _once_resolved(Place._change)
-    _end = _once_resolved(Place._end, is_write=False)
-    _read = _once_resolved(Place._read, is_write=False)
-    query = _once_resolved(Place.query, is_write=False)
+    _end = _once_resolved(Place._end)
+    _read = _once_resolved(Place._read)
+    query = _once_resolved(Place.query)
     renew = _once_resolved(Place.renew)
     write = _once_resolved(Place.write)
 

@@ -7,10 +7,11 @@ from collections.abc import Callable, Iterable, Sequence
 from typing import Any, Protocol
 
 from . import _conditions as conditions
-from ._core.calls import Crdt, Question
+from ._core.calls import Question
 from ._core.rules import refused, unexpected
 from ._durations import Duration, seconds_of
 from ._places import TYPES, Ask, Outcome, Planned, expanded, kind_of
+from ._preview import previewed
 from ._wire import node_pb2
 from ._wire import session_pb2 as wire
 from .errors import InvalidRequest, MisoError, Unavailable, Unconfirmed
@@ -197,6 +198,7 @@ class Gathering:
         self._delivered: wire.Delivered | MisoError | None = None
         self._asks: list[Ask[Any]] = []
         self._is_applied = False
+        self._has_preview = False
         self._has_writes = False
 
     def add[T](self, ask: Ask[T]) -> Outcome[T]:
@@ -208,10 +210,6 @@ class Gathering:
         """Queues an operation before all others."""
         self._require_open()
         self._asks.insert(0, ask)
-
-    def writes(self, crdt: Crdt) -> list[Ask[Any]]:
-        """Returns the queued operations that write the CRDT, or any field of it."""
-        return [ask for ask in self._asks if ask.crdt == crdt and ask.is_write]
 
     def deliver(self, reporting: Reporting) -> None:
         """Makes the batch request a delivery report."""
@@ -231,6 +229,15 @@ class Gathering:
         """Returns the calls whose steps must be known before :meth:`inquiry`."""
         self._require_open()
         return [ask for ask in self._asks if isinstance(ask, Planned)]
+
+    def preview(self, timeout: float) -> Inquiry[None] | None:
+        """Returns the request that translates the expected values, if a comparison needs one."""
+        asks = previewed(expanded(self._asks))
+        if not asks:
+            return None
+        self._has_preview = True
+        self._has_writes = True  # a condition counts as a write, so a delivery reports a failure
+        return _Preview(self._object_id, asks).inquiry(timeout)
 
     def inquiry(self, timeout: float) -> Inquiry[None] | None:
         """What applies them; None where there are none."""
@@ -262,9 +269,11 @@ class Gathering:
     def fail(self, error: BaseException) -> None:
         """Records why applying the batch failed, or was interrupted or cancelled."""
         if not isinstance(error, MisoError):
-            error = Unconfirmed(
-                f"applying the batch was interrupted by {type(error).__name__};"
-                " the batch may or may not have been applied"
+            reason = f"applying the batch was interrupted by {type(error).__name__}"
+            error = (
+                Unavailable(f"{reason}; the batch was not sent")
+                if self._has_preview and not self._is_applied
+                else Unconfirmed(f"{reason}; the batch may or may not have been applied")
             )
         self._is_applied = True
         for ask in (*self._asks, *expanded(self._asks)):
@@ -336,3 +345,22 @@ class Gathering:
     def _require_open(self) -> None:
         if self._is_applied:
             raise RuntimeError("this batch has already been applied; create a new one with batch()")
+
+
+class _Preview(Gathering):
+    """A batch that applies nothing, and passes the compared values to their conditions."""
+
+    def __init__(self, object_id: str, asks: list[Ask[Any]]) -> None:
+        super().__init__(object_id)
+        self._asks = asks
+
+    def _settle(self, response: wire.Response) -> None:
+        try:
+            super()._settle(response)
+        except Unconfirmed as error:  # a node relays a preview like a write
+            raise Unavailable(
+                "the batch was not sent, because the values for its conditions could not be read;"
+                " retry later"
+            ) from error
+        for ask in self._asks:
+            ask.result()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import copy
-from functools import partial
 from typing import Any, Self
 
 from . import _conditions as conditions
@@ -284,14 +283,17 @@ class BatchCrdts(_ObjectCrdts):
         sorted set is a dict. Without a primary, two nodes can both pass this condition.
 
         With an element type, a record or a time also matches if it is stored in another form, for
-        example by another version of its class. The batch reads the value first to find that form.
+        example by another version of its class. To find that form, the batch first asks the node
+        for the values that its conditions will see, which takes one more round trip.
+
+        The keys of a dict are encoded with the CRDT's element type. A ``str`` that this type
+        rejects, such as the text of a time, is taken as a stored form.
 
         :param of: for a map, the type of its values, such as ``Order`` for registers, or
             ``set[Order]`` for sets. Without it, they are compared as they are stored.
         """
         place = self._own("crdt", crdt._place)
-        writes = partial(self._batch.writes, place.crdt)
-        self._batch.add(equal(place, crdt._of, value, writes, element_type(of)))
+        self._batch.add(equal(place, crdt._of, value, element_type(of)))
         return self
 
     def require_unchanged(self, crdt: Conditional, version: str) -> Self:

@@ -45,12 +45,13 @@ async def pipeline(direct: _Direct, asks: list[Ask[Any]]) -> MisoError | None:
 
 async def apply_batch(direct: _Direct, batch: Gathering) -> None:
     """Applies all operations. If the node rejects one, applies none and raises its error."""
-    calls = batch.planned()
+    calls, timeout = batch.planned(), direct.session.settings.call_timeout
     try:
         if calls and (lookup_error := await look_up(direct, calls)):
             raise lookup_error
-        inquiry = batch.inquiry(direct.session.settings.call_timeout)
-        if inquiry is not None:
+        if (preview := batch.preview(timeout)) is not None:
+            await direct.inquire(preview)
+        if (inquiry := batch.inquiry(timeout)) is not None:
             await direct.inquire(inquiry)
     except BaseException as error:
         batch.fail(error)
