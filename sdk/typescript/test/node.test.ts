@@ -104,6 +104,17 @@ test("a batch is applied as a whole, or not at all", async () => {
   await assert.rejects(object.batch((batch) => [batch.getPNCounter("n").add(0.5)]), InvalidRequest);
 });
 
+test("a batch and a deletion follow the earlier calls that were not awaited", async () => {
+  const object = miso.statefulObject("overtaking");
+  const set = object.getORSet("set");
+  for (const calls of [1, 2, 1, 3, 3_000]) {
+    const added = Array.from({ length: calls }, (_, i) => set.add(`e${i}`));
+    assert.deepEqual(await object.batch((batch) => [batch.getORSet("set").size()]), [calls]);
+    await Promise.all([...added, set.add("last"), object.delete()]);
+    assert.deepEqual(await set.getValue(), []);
+  }
+});
+
 test("an invalid operation fails its whole batch, even if the caller ignores the results", async () => {
   const object = miso.statefulObject("invalid batch");
   await assert.rejects(

@@ -7,6 +7,7 @@ import { type Asked, Call } from "../src/session/call";
 import { SessionCore } from "../src/session/core";
 import { Endings, ProtocolFault } from "../src/session/endings";
 import { Queue } from "../src/session/queue";
+import { Question } from "../src/session/requests";
 import { settingsFrom } from "../src/settings";
 import { TYPES } from "../src/types";
 import { randomFrom } from "./random";
@@ -39,6 +40,20 @@ class Client {
       }),
       0,
     );
+  }
+
+  ask(): void {
+    this.core.ask(new Question({ $case: "deleteObject", value: { objectId: "o" } }, true, 1_000, { response: () => {}, failed: () => {} }), 0);
+  }
+
+  /** Returns the frames to send, each as `request` or as the names of its groups. */
+  sent(): string[] {
+    const sent: string[] = [];
+    for (let bytes = this.core.nextFrame(); bytes; bytes = this.core.nextFrame()) {
+      const { frame } = ClientFrame.decode(bytes);
+      sent.push(frame?.$case === "operations" ? frame.value.groups.map(({ name }) => name).join() : String(frame?.$case));
+    }
+    return sent;
   }
 
   receive(frame: ServerFrame["frame"], commit = 0n): void {
@@ -114,6 +129,23 @@ test("a group that was answered in part is resent whole, and each call gets one 
   assert.deepEqual(client.groups(), ["a 0 1 2", "c 1 4 1"]);
   client.answer(0, 1, [1n, 2n]);
   assert.deepEqual(client.outcomes, ["a 1", "b 7", "a 2"]);
+});
+
+test("a request follows all earlier operations, also when they are resent", () => {
+  const client = new Client();
+  const large: Asked = { encoded: new Uint8Array([10, 0, 0xfa, 0x7f, 0x80, 0x30, ...new Uint8Array(6_144)]), changes: false }; // a read with an unknown field
+  ["a", "b", "c"].forEach((name) => client.submit(name, large));
+  client.ask();
+  assert.deepEqual(client.sent(), ["a", "b", "c", "request"]);
+  client.connect({ resumed: true });
+  assert.deepEqual(client.sent(), ["a", "b", "c", "request"]);
+});
+
+test("a request does not wait for an operation that is too large to send", () => {
+  const client = new Client();
+  client.submit("a".repeat(LIMITS.frameBytes));
+  client.ask();
+  assert.deepEqual(client.sent(), ["request"]);
 });
 
 test("a delivery report is matched by its number, after the slot has been reused", () => {

@@ -35,6 +35,8 @@ const PREFIX_BYTES = 6;
 /** An operation on one CRDT, from its submission to its result. */
 export class Call {
   deadline = 0;
+  /** The position among the operations and requests of the session. */
+  position = 0;
   private reply: Reply | undefined;
   private parts: Parts | undefined;
 

@@ -58,6 +58,7 @@ export class SessionCore {
   private revision = LATEST_REVISION;
   /** True if the latest welcome announced `Operation.variants`. */
   findsVariants: boolean = false;
+  private lastPosition = 0;
   private isTurnOfRequests = false;
   private isMoving = false;
   private hasLeft = false;
@@ -83,6 +84,7 @@ export class SessionCore {
       return;
     }
     call.deadline = now + this.patienceMs;
+    call.position = ++this.lastPosition;
     this.requests.registers();
     this.operations.add(call);
   }
@@ -92,6 +94,7 @@ export class SessionCore {
     if (refusal) {
       question.failed(refusal);
     } else {
+      question.position = ++this.lastPosition;
       this.requests.add(question, now + (this.isUp ? question.timeoutMs : this.patienceWhileAwayMs));
     }
   }
@@ -285,13 +288,20 @@ export class SessionCore {
     }
     // In turns, so that neither takes the whole window for ever.
     this.isTurnOfRequests = !this.isTurnOfRequests;
-    const [first, second] = this.isTurnOfRequests ? [this.requests, this.operations] : [this.operations, this.requests];
-    const frame = first.nextFrame(limits) ?? second.nextFrame(limits) ?? this.watches.nextFrame(limits, this.revision);
+    const frame =
+      (this.isTurnOfRequests ? this.nextRequest(limits) : undefined) ??
+      this.operations.nextFrame(limits) ??
+      this.nextRequest(limits) ?? // also after its turn, because the operation that it waited for may just have been refused as too large
+      this.watches.nextFrame(limits, this.revision);
     if (frame || this.leaveBy === Infinity || this.operations.isBusy || this.requests.isBusy) {
       return frame;
     }
     this.hasLeft = true;
     return encodeFrame({ $case: "farewell", value: {} });
+  }
+
+  private nextRequest(limits: Limits): Uint8Array | undefined {
+    return this.requests.nextFrame(limits, this.operations.nextPosition);
   }
 
   private welcome({ token, resumed, limits, sequence, revision, variants }: Welcome, now: number): void {
@@ -309,7 +319,7 @@ export class SessionCore {
       if (resumed) {
         throw new ProtocolFault("the resumed session has changed its numbering");
       }
-      const unsent = this.operations.takeUnsent();
+      const unsent = this.operations.takeUnsent().sort((one, other) => one.position - other.position);
       this.operations = this.newNumbering(sequence);
       unsent.forEach((call) => this.operations.add(call));
     }

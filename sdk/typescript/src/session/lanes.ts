@@ -30,6 +30,8 @@ export class Lanes implements Numbering {
   private forgotten = 0;
   private isTimeToConfirm = false;
   unsent = 0;
+  /** The lanes take turns, so the operations have no common order. */
+  readonly nextPosition = Infinity;
 
   constructor(
     private readonly window: Window,

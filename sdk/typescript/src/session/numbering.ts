@@ -11,6 +11,8 @@ export interface Numbering {
   readonly hasToConfirm: boolean;
   /** The number of calls that were never sent. */
   readonly unsent: number;
+  /** The position of the next call to send or resend on this stream, or `Infinity`. Later requests wait for it. */
+  readonly nextPosition: number;
 
   add(call: Call): void;
   /** Starts a stream, on which all unanswered operations are resent. */

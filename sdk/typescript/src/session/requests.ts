@@ -18,6 +18,8 @@ export class Question {
   /** 0 until it is sent. */
   number = 0;
   deadline = 0;
+  /** The position among the operations and requests of the session. */
+  position = 0;
   isUnderWay = false;
 
   /**
@@ -127,9 +129,13 @@ export class Requests {
     return this.queue.filter(({ number }) => number === 0);
   }
 
-  /** The next frame; `undefined` where there is none, or none may be sent. */
-  nextFrame(limits: Limits): Uint8Array | undefined {
-    while (this.queue.length > 0 && this.window.free > 0) {
+  /**
+   * Returns `undefined` if there is nothing to send, or nothing may be sent yet.
+   *
+   * @param nextOperation the position of the next operation to send. Later requests wait for it.
+   */
+  nextFrame(limits: Limits, nextOperation: number): Uint8Array | undefined {
+    while (this.queue.length > 0 && this.window.free > 0 && this.queue[0]!.position < nextOperation) {
       const question = this.queue[0]!;
       const [firstChanging] = this.changing;
       const confirmed = firstChanging === undefined ? this.highest : firstChanging - 1;

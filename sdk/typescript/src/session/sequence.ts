@@ -53,6 +53,10 @@ export class Sequence implements Numbering {
     return this.queue.length;
   }
 
+  get nextPosition(): number {
+    return (this.nextToResend?.calls[0] ?? this.queue.peek())?.position ?? Infinity;
+  }
+
   private get answeredUpTo(): number {
     return (this.slots.oldest?.first ?? this.nextNumber) - 1;
   }
