@@ -1,6 +1,7 @@
-import { conditionFailed } from "./conditions";
+import { type Test, conditionFailed } from "./conditions";
 import type { MisoError } from "./errors";
-import { type BatchOperation, type Delivered, type Delivery, type Operation, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
+import { type BatchOperation, type Delivered, type Delivery, type Refusal, Refusal_Reason, type Result } from "./generated/miso/session/v1/session";
+import { Preview, type Translation } from "./preview";
 import { unexpected } from "./reading";
 import { UnexpectedResult } from "./session/endings";
 import { type Asker, Question } from "./session/requests";
@@ -11,9 +12,8 @@ import { type Direct, type Doing, type Reader, type Way, changes, operationOf } 
 interface Gathered {
   readonly operation: BatchOperation;
   readonly changes: boolean;
-  /** The operations that will replace this one, which waits for a lookup. */
-  plan?: Promise<Doing[]> | undefined;
-  isCondition?: boolean;
+  /** The operations that replace this one, which has waited for a lookup. */
+  planned?: Doing[];
   readonly answered: (result: Result) => void;
   readonly failed: (error: unknown) => void;
 }
@@ -21,11 +21,12 @@ interface Gathered {
 /** Keeps operations until all are applied together. */
 export class Gathering implements Way {
   readonly isBatch = true;
-  private readonly gathered: Gathered[] = [];
+  private gathered: Gathered[] = [];
   private isApplied = false;
-  /** The errors of invalid operations. One of them fails the whole batch. */
+  /** The errors of invalid operations, of lookups and of the preview. One of them fails the whole batch. */
   private readonly invalid: unknown[] = [];
   private readonly lookups: Promise<unknown>[] = [];
+  private preview: Preview | undefined;
 
   constructor(readonly direct: Direct) {}
 
@@ -69,17 +70,9 @@ export class Gathering implements Way {
       return promise;
     }
     const placeholder = this.gathered.at(-1)!;
-    placeholder.plan = plan;
-    // The operations share one promise, which the first result settles.
-    const planned = (doing: Doing): Gathered => ({
-      ...placeholder,
-      operation: { ...placeholder.operation, operation: operationOf(doing) },
-      changes: changes(doing),
-      plan: undefined,
-    });
     this.lookups.push(
       plan.then(
-        (doings) => this.gathered.splice(this.gathered.indexOf(placeholder), 1, ...doings.map(planned)),
+        (doings) => (placeholder.planned = doings),
         (error: unknown) => this.invalid.push(error),
       ),
     );
@@ -90,20 +83,10 @@ export class Gathering implements Way {
     return gather(this);
   }
 
-  /** Returns the operations so far on a CRDT or any field of it, once their lookups are complete. */
-  async operationsOn({ name, type }: CrdtRef): Promise<Operation[]> {
-    const earlier = this.gathered.filter(({ operation, isCondition }) => !isCondition && operation.name === name && operation.type === type);
-    const planned = earlier.map(async ({ operation, plan }) =>
-      plan ? plan.then((doings) => doings.map(operationOf), () => []) : [operation.operation!], // a failed plan fails the batch
-    );
-    return (await Promise.all(planned)).flat();
-  }
-
-  /** Leaves the last operation out of {@link operationsOn}, so that later conditions do not wait for its lookup. */
-  markLastAsCondition(): void {
-    if (!this.isApplied) {
-      this.gathered.at(-1)!.isCondition = true;
-    }
+  /** Has the expected value of a comparison translated before the batch is sent. */
+  translate(objectId: string, comparison: Test, translation: Translation): void {
+    this.preview ??= new Preview(this.direct, objectId);
+    this.preview.add(comparison, translation);
   }
 
   /** Moves the last operation before all others. */
@@ -112,13 +95,35 @@ export class Gathering implements Way {
     this.gathered.unshift(...this.gathered.splice(-1));
   }
 
-  /** Closes the batch, and calls `apply` once its lookups are complete and all earlier calls are sent. */
+  /** Closes the batch, and calls `apply` once its lookups and its preview are complete, and all earlier calls are sent. */
   whenReady<T>(apply: () => Promise<T>): Promise<T> {
     this.isApplied = true;
-    const { order } = this.direct;
-    const applied = this.lookups.length > 0 ? order.after(Promise.all(this.lookups), apply) : order.next(apply);
+    const { preview } = this;
+    const applied = preview ? this.direct.order.after(this.inTurn(() => this.translateBy(preview)), apply) : this.inTurn(apply);
     applied.catch((error: unknown) => this.gathered.forEach((each) => each.failed(error)));
     return applied;
+  }
+
+  /** Makes a call once all operations are known, and the client's earlier calls are sent. */
+  private inTurn<T>(call: () => Promise<T>): Promise<T> {
+    const { order } = this.direct;
+    if (this.lookups.length === 0) {
+      return order.next(call);
+    }
+    const known = Promise.all(this.lookups).then(() => (this.gathered = this.gathered.flatMap(expanded)));
+    return order.after(known, call);
+  }
+
+  private async translateBy(preview: Preview): Promise<void> {
+    if (this.invalid.length > 0) {
+      return;
+    }
+    try {
+      const operations = await preview.translate(this.gathered.map(({ operation }) => operation));
+      this.gathered = this.gathered.map((each, i) => ({ ...each, operation: operations[i]! }));
+    } catch (error) {
+      this.invalid.push(error);
+    }
   }
 
   requireUnsent(): void {
@@ -221,6 +226,12 @@ export class Gathering implements Way {
     const message = `${typeName(type)} '${name}': ${refusal.message}${isAtomic ? "; nothing of the batch was applied" : ""}`;
     return this.endings.refused({ ...refusal, message }, true);
   }
+}
+
+/** Replaces a placeholder by its operations. They share one promise, which the first result settles. */
+function expanded(gathered: Gathered): Gathered | Gathered[] {
+  const { operation, planned, answered, failed } = gathered;
+  return planned?.map((doing) => ({ operation: { ...operation, operation: operationOf(doing) }, changes: changes(doing), answered, failed })) ?? gathered;
 }
 
 function refusalOf({ kind }: Result): Refusal | undefined {

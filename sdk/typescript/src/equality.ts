@@ -1,11 +1,11 @@
-// The condition of requireEqual. The node compares stored forms, so the SDK sends the predicted ones if they have the expected value.
+// The condition of requireEqual. The node compares stored forms, so the SDK sends those of a preview if they have the expected value.
 import type { Gathering } from "./batch";
-import type { Subject } from "./conditions";
-import { type ElementType, isPlainObject, toWire, untyped } from "./element";
+import type { Subject, Test } from "./conditions";
+import { Content, arrayOf, objectOf } from "./content";
+import { type ElementType, type Value, invalid, isPlainObject, toWire, untyped } from "./element";
 import { InvalidRequest } from "./errors";
 import { EvolvingType, isContainer } from "./forms";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
-import { type Content, predict } from "./prediction";
 import { identityOf } from "./seen-forms";
 import { dataType } from "./types";
 
@@ -27,14 +27,13 @@ export function requireEqual(batch: Gathering, subject: Subject, value: unknown,
   const { place } = subject;
   try {
     const { current, translate } = expected(subject, value, fieldType);
-    if (!translate) {
-      return place.require(() => ({ $case: "equal", value: current }));
+    const comparison: Test = { $case: "equal", value: current };
+    if (translate) {
+      batch.translate(place.objectId, comparison, (whole) => translate(new Content(place.type, whole)));
     }
-    const earlier = batch.operationsOn(place.root);
-    place.requireAfterLookup(async (ask, path) => ({ $case: "equal", value: translate(await predict(ask, place.root.type, path, earlier)) }));
-    batch.markLastAsCondition();
-  } catch (invalid) {
-    void batch.reject(invalid);
+    place.require(() => comparison);
+  } catch (error) {
+    void batch.reject(error);
   }
 }
 
@@ -62,37 +61,62 @@ function expected({ place, type }: Subject, value: unknown, fieldType: Type): Ex
   const elements = Array.from(value, (each) => toWire(type.encode(each)));
   const current = arrayOf(elements);
   const translate = (content: Content): WireValue => {
-    const read = content.elements.map((element) => reread(type, element));
-    return read.every((element) => element !== undefined) && isEqual(content, arrayOf(read), current) ? arrayOf(content.elements) : current;
+    const stored = content.elements();
+    const read = stored.map((element) => reread(type, element));
+    return read.every((element) => element !== undefined) && isEqual(content, arrayOf(read), current) ? arrayOf(stored) : current;
   };
   return { current, translate: elements.some((element, i) => mayDiffer(type, value[i], element)) ? translate : undefined };
 }
 
-/** The names of the value's members are keys in any stored form. */
+/** The names of the value's members are the keys of a map, or the members of a sorted set. */
 function expectedEntries(keyType: Type, fieldType: Type, value: unknown): Expected {
   const values = value as Record<string, unknown>;
-  const current = toWire(fieldType === untyped ? value : Object.fromEntries(Object.entries(values).map(([name, each]) => [name, fieldType.encode(each)])));
-  const entries = current.kind?.$case === "object" ? [...current.kind.value.members] : [];
+  const whole = toWire(fieldType === untyped ? value : Object.fromEntries(Object.entries(values).map(([key, each]) => [key, fieldType.encode(each)])));
+  if (whole.kind?.$case !== "object") {
+    return { current: whole };
+  }
+  const given = [...whole.kind.value.members];
+  const entries = new Map(given.map(([key, each]) => [nameOf(keyType, key), each]));
+  if (entries.size < given.length) {
+    throw invalid("two keys have the same stored form");
+  }
+  const current = objectOf(entries);
   const keyOf = (name: string): string | undefined => {
     const key = reread(keyType, toWire(name));
     return key && identityOf(key);
   };
   const translate = (content: Content): WireValue => {
     const fields = content.fields();
-    const names = new Set([...fields.keys(), ...content.elements.flatMap(({ kind }) => (kind?.$case === "text" ? [kind.value] : []))]);
+    const names = new Set([...fields.keys(), ...content.elements().flatMap(({ kind }) => (kind?.$case === "text" ? [kind.value] : []))]);
     const byKey = new Map(Array.from(names, (name) => [keyOf(name), name]));
     byKey.delete(undefined);
-    const members = entries.map(([given, each]) => {
-      const name = names.has(given) ? given : (byKey.get(keyOf(given)) ?? given);
+    const members = Array.from(entries, ([encoded, each]) => {
+      const name = names.has(encoded) ? encoded : (byKey.get(keyOf(encoded)) ?? encoded);
       const field = fields.get(name);
       return [name, field ? storedValue(fieldType, field, each) : each] as const;
     });
     const translated = new Map(members);
     // Two forms of one key must not become one entry.
-    return translated.size < entries.length ? current : { kind: { $case: "object", value: { members: translated } } };
+    return translated.size < entries.size ? current : objectOf(translated);
   };
   const hasOtherForms = (name: string): boolean => keyType instanceof EvolvingType && keyOf(name) !== undefined && !keyType.forms(keyType.decode(name)).isSingle;
-  return { current, translate: entries.some(([name, each]) => hasOtherForms(name) || mayDiffer(fieldType, values[name], each)) ? translate : undefined };
+  const needsPreview = entries.keys().some(hasOtherForms) || given.some(([key, each]) => mayDiffer(fieldType, values[key], each));
+  return { current, translate: needsPreview ? translate : undefined };
+}
+
+/** Encodes a key. A string that the type rejects is a stored form, because an object cannot have a `Date` or the like as a name. */
+function nameOf(keyType: Type, key: string): string {
+  let encoded: Value;
+  try {
+    encoded = keyType.encode(key);
+  } catch {
+    return key; // an application's own type may throw any error
+  }
+  const { kind } = toWire(encoded);
+  if (kind?.$case !== "text") {
+    throw invalid(`the key '${key}' must be stored as a string`);
+  }
+  return kind.value;
 }
 
 /** Any record may be stored with members that its schema lacks. */
@@ -115,8 +139,4 @@ function isEqual({ form }: Content, one: WireValue, other: WireValue): boolean {
   const keyOf = (value: WireValue): string =>
     form === "elements" && value.kind?.$case === "array" ? `[${[...new Set(value.kind.value.elements.map(identityOf))].sort().join()}]` : identityOf(value);
   return keyOf(one) === keyOf(other);
-}
-
-function arrayOf(elements: WireValue[]): WireValue {
-  return { kind: { $case: "array", value: { elements } } };
 }

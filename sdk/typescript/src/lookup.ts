@@ -1,11 +1,8 @@
-import { CrdtType, type Field, type Read, type Value as WireValue } from "./generated/miso/session/v1/session";
+import { CrdtType, type Field, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { elementsOf, flagOf, itemsOf } from "./reading";
 import type { CrdtRef } from "./types";
 import { type FormList, type Forms, distinct } from "./variants";
-import type { Direct, Reader } from "./way";
-
-/** Reads from a CRDT for a lookup. */
-export type Ask = <T>(asked: Read, read: Reader<T>) => Promise<T>;
+import type { Direct } from "./way";
 
 /** A field of a map, whose key is stored in one of these forms. */
 export interface Step {

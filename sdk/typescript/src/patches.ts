@@ -1,6 +1,6 @@
 // Builds the patches of a document; see Operation.patch in the session protocol.
 import { isDeepStrictEqual, types } from "node:util";
-import { type Value, fromWire, toWire } from "./element";
+import { toWire } from "./element";
 import { InvalidRequest } from "./errors";
 import type { Value as WireValue } from "./generated/miso/session/v1/session";
 import { requireText } from "./names";
@@ -23,45 +23,6 @@ export function requirePointer(path: string): string {
 /** Converts a part of a document, which may be null. */
 export function partOf(part: unknown): WireValue {
   return part === null ? { kind: { $case: "null", value: {} } } : toWire(part);
-}
-
-/** Returns a document after a patch of a batch; any value if the node will refuse the patch. */
-export function patched(document: WireValue | undefined, operations: WireValue): WireValue {
-  let result = document && fromWire(document);
-  for (const { op, path, value } of fromWire(operations) as { op: string; path: string; value: Value }[]) {
-    const names = path.split("/").map((token) => token.replaceAll("~1", "/").replaceAll("~0", "~"));
-    result = edited(result, names.slice(1), op, value);
-  }
-  return partOf(result ?? null);
-}
-
-/** A missing part is `undefined`. */
-function edited(part: Value | undefined, [name, ...rest]: string[], op: string, value: Value): Value | undefined {
-  const items = Array.isArray(part) ? part : [];
-  if (name === undefined) {
-    if (op === "increment") {
-      return sum(part ?? 0, value);
-    }
-    return op === "append" ? [...items, value] : op === "unset" ? undefined : op === "default" && part !== undefined ? part : value;
-  }
-  if (op === "insert" && rest.length === 0) {
-    return items.toSpliced(Number(name), 0, value);
-  }
-  if (Array.isArray(part)) {
-    return part.map((item, index) => (`${index}` === name ? edited(item, rest, op, value) : item)).filter((item) => item !== undefined);
-  }
-  if (typeof part !== "object" || part === null || types.isUint8Array(part)) {
-    return part;
-  }
-  // An undefined member is not stored.
-  return { ...part, [name]: edited(Object.hasOwn(part, name) ? part[name] : undefined, rest, op, value) as Value };
-}
-
-function sum(...addends: Value[]): Value {
-  const numbers = addends.filter((each) => typeof each === "number" || typeof each === "bigint");
-  return numbers.every((each) => typeof each === "bigint" || Number.isInteger(each))
-    ? BigInt.asIntN(64, numbers.reduce<bigint>((total, each) => total + BigInt(each), 0n))
-    : numbers.reduce<number>((total, each) => total + Number(each), 0);
 }
 
 /** Returns a patch with one operation. */

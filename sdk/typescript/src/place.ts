@@ -6,7 +6,7 @@ import { extremumForm } from "./extremum";
 import { EvolvingType } from "./forms";
 import { CrdtType, type Expire, type Field, type Read, type Result, type Value as WireValue } from "./generated/miso/session/v1/session";
 import { lasting } from "./lasting";
-import { type Ask, type Step, resolvePath, storedForms } from "./lookup";
+import { type Step, resolvePath, storedForms } from "./lookup";
 import { absent, countOf, elementsOf, requireDone, versionOf } from "./reading";
 import { type CrdtRef, typeName } from "./types";
 import type { Told } from "./told";
@@ -18,7 +18,7 @@ import { type Doing, type Reader, type Way, operationOf } from "./way";
 export class Place {
   private constructor(
     private readonly way: Way,
-    readonly root: CrdtRef,
+    private readonly root: CrdtRef,
     /** Into the fields of maps, outermost first. */
     private readonly path: readonly Step[],
     /** What each change of a field of a map, which is in so many others, sets with it. */
@@ -181,17 +181,7 @@ export class Place {
 
   /** Queues a condition in this place's batch, which reports its failure. */
   require(test: () => Test): void {
-    void this.perform(test, conditionAt, requireDone);
-  }
-
-  /** Like {@link require}, for a test that depends on what is stored here once the calls before the batch are sent. */
-  requireAfterLookup(test: (ask: Ask, path: Field[]) => Promise<Test>): void {
-    const { way, root } = this;
-    const plan = way.direct.order.sent().then(async () => {
-      const path = await resolvePath(way.direct, root, this.path);
-      return [conditionAt(path, await test((value, read) => way.direct.send(root, { $case: "read", value }, read), path))];
-    });
-    void way.performPlan(root, plan, requireDone);
+    void this.perform(test, (path, kind) => ({ $case: "condition", value: { path, kind } }), requireDone);
   }
 
   /** @param read makes a value of what reading would answer */
@@ -310,8 +300,4 @@ export class Place {
     const type = typeName(this.type);
     return [`${type} '${this.root.name}'`, ...this.path.map(({ keys }) => inspect(fromWire(keys.current)))].join(" / ");
   }
-}
-
-function conditionAt(path: Field[], kind: Test): Doing {
-  return { $case: "condition", value: { path, kind } };
 }

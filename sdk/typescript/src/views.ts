@@ -165,8 +165,11 @@ export class Batch extends ObjectCrdts {
    * Requires that a CRDT or map field has a value. Without a primary, two nodes can both pass this condition.
    *
    * With a validator or `elements.date`, a record or a time also matches if it is stored in another form, for example by another
-   * version of its schema. The batch reads the value first to find that form. The values of a map need a `type` for that, such as
-   * `Order` for registers, or `z.array(Order)` for sets.
+   * version of its schema. To find that form, the batch first asks the node for the values that its conditions will see. The values
+   * of a map need a `type` for that, such as `Order` for registers, or `z.array(Order)` for sets.
+   *
+   * The keys of a map and the members of a sorted set are encoded with their element type. A string that the type rejects, such as
+   * the text of a time, is taken as a stored form.
    */
   requireEqual<E>(register: LWWRegister<E> | Document<E>, value: E): this;
   requireEqual<E>(collection: GSet<E> | MVRegister<E> | List<E> | Log<E>, elements: readonly E[]): this;

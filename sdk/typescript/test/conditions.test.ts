@@ -1,9 +1,9 @@
 // The conformance scenarios cover the node's rules. These tests cover the parts of the API that the driver does not use.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
-import { setImmediate } from "node:timers/promises";
 import { z } from "zod";
 import { type Batch, type StatefulObject, elements } from "@miso/sdk";
+import { Refusal_Reason } from "../src/generated/miso/session/v1/session";
 import type { Direct } from "../src/way";
 import { sharedNode } from "./daemon";
 
@@ -47,10 +47,26 @@ const Order = z.object({ id: z.string(), tries: z.number().default(0) });
 const [A, B] = [{ id: "a", tries: 0 }, { id: "b", tries: 0 }];
 const [OLD_A, OLD_B] = [{ id: "a" }, { id: "b", tries: 0, lost: true }];
 
-/** Returns a function that counts the operations that were sent outside batches since this call. */
-function countCalls(context: TestContext, object: StatefulObject): () => number {
-  const { mock } = context.mock.method((object as unknown as { direct: Direct }).direct, "send");
-  return () => mock.callCount();
+function directOf(object: StatefulObject): Direct {
+  return (object as unknown as { direct: Direct }).direct;
+}
+
+/** Returns a log of what the client sends from now on. A batch is listed with its operations, each as `name kind`. */
+function recordCalls(context: TestContext, object: StatefulObject): string[] {
+  const { session } = directOf(object);
+  const [submit, ask] = [session.submit.bind(session), session.ask.bind(session)];
+  const calls: string[] = [];
+  context.mock.method(session, "submit", (...[call]: Parameters<typeof submit>) => {
+    calls.push(call.crdt.name);
+    submit(call);
+  });
+  context.mock.method(session, "ask", (...[question]: Parameters<typeof ask>) => {
+    const { operations, delivery } = question.kind.$case === "batch" ? question.kind.value : assert.fail("not a batch");
+    const kinds = operations.map(({ name, operation }) => `${name} ${operation?.kind?.$case === "condition" ? operation.kind.value.kind?.$case : operation?.kind?.$case}`);
+    calls.push(`${question.changes ? "write" : "read"}${delivery ? " with delivery" : ""}: ${kinds.join(", ")}`);
+    ask(question);
+  });
+  return calls;
 }
 
 test("a single value is equal in another stored form", async () => {
@@ -266,33 +282,116 @@ test("a comparison follows an expiry time", async () => {
   }
 });
 
-test("a comparison does not wait for the lookups of an earlier one", async (context) => {
-  const object = await objectOf("concurrent lookups");
-  const added = order("unseen"); // no test has read it in another form, so its addition needs no lookup
-  const { direct } = object as unknown as { direct: Direct };
-  const [send, gate] = [direct.send.bind(direct), Promise.withResolvers<undefined>()];
-  const { mock } = context.mock.method(direct, "send", (...call: Parameters<Direct["send"]>) => gate.promise.then(() => send(...call)));
-  const isApplied = object.tryBatch((batch) => {
+test("a comparison sees one element that its batch adds in two forms", async () => {
+  const object = await objectOf("added twice");
+  const isApplied = await object.tryBatch((batch) => {
     const set = batch.getORSet("s", Order);
-    void set.add(added);
-    batch.requireEqual(set, [added]).requireEqual(set, [added]).requireEqual(set, [added]);
+    void batch.getORSet<unknown>("s").add(OLD_A);
+    void set.add(A);
+    batch.requireEqual(set, [A]);
   });
-  await setImmediate();
-  const unanswered = mock.callCount();
-  gate.resolve(undefined);
-  assert.ok(await isApplied);
-  assert.equal(unanswered, 6); // each reads the size, and searches for the added element
+  assert.ok(isApplied);
 });
 
-test("plain and untyped values are compared without a read, and of a large set only the size is read", async (context) => {
+test("the writes before a comparison are applied once or not at all", async () => {
+  const object = await objectOf("applied once");
+  const [raw, list] = [object.getList<unknown>("list"), object.getList("list", Order)];
+  for (const expected of [B, A]) {
+    const isApplied = await object.tryBatch((batch) => {
+      void batch.getList<unknown>("list").pushBack(OLD_A);
+      batch.requireEqual(list, [expected]);
+    });
+    assert.equal(isApplied, expected === A);
+  }
+  assert.deepEqual([await raw.popFront(), await list.size()], [OLD_A, 0]);
+});
+
+test("a comparison leaves the error to the first operation that fails", async () => {
+  const object = await objectOf("first error");
+  await object.getDocument("d").set(OLD_A);
+  for (const [expected, name] of [[A, "InvalidRequest"], [B, "ConditionFailed"]] as const) {
+    const applied = object.batch((batch) => {
+      const document = batch.getDocument("d", Order);
+      batch.requireEqual(document, expected);
+      void document.append("/id", 1);
+      batch.requireEqual(document, expected);
+    });
+    await assert.rejects(applied, { name });
+  }
+});
+
+test("a map with one large set is not compared", async () => {
+  const object = await objectOf("large field");
+  const map = object.getORMap("m");
+  await Promise.all(Array.from({ length: 100 }, (_, i) => map.getORSet("a").add(`${i}${"x".repeat(1_000)}`)));
+  await assert.rejects(object.batch((batch) => batch.requireEqual(map, { a: [A] }, z.array(Order))), { name: "LimitExceeded", message: /require its version/ });
+});
+
+test("keys and members are encoded with their type", async () => {
+  const object = await objectOf("encoded keys");
+  const prefixed = { encode: (key: string) => `user:${key}`, decode: (stored: unknown) => (stored as string).slice(5) };
+  const codec = z.codec(z.string().startsWith("user:"), z.string(), prefixed);
+  const uuid = "0A0B0C0D-0000-4000-8000-00000000000F";
+  for (const [name, type, key] of [["own", prefixed, "ann"], ["codec", codec, "ann"], ["uuid", elements.uuid, uuid]] as const) {
+    const [map, scores] = [object.getORMap(`map ${name}`, type), object.getSortedSet(`scores ${name}`, type)];
+    await Promise.all([map.getPNCounter(key).add(1), scores.put(key, 1)]);
+    for (const crdt of [map, scores]) {
+      const holds = (values: Record<string, number>): Promise<boolean> => object.tryBatch((batch) => batch.requireEqual(crdt, values));
+      assert.deepEqual(await Promise.all([{ [key]: 1 }, { [key]: 2 }, { "user:ann": 1 }].map(holds)), [true, false, false], name);
+    }
+  }
+  const sameKeys = object.tryBatch((batch) => batch.requireEqual(object.getORMap("map uuid", elements.uuid), { [uuid]: 1, [uuid.toLowerCase()]: 1 }));
+  await assert.rejects(sameKeys, { name: "InvalidRequest", message: /two keys have the same stored form/ });
+  const numbered = object.getORMap("numbered", { encode: (key: string) => Number(key), decode: (stored) => (stored as number).toString() });
+  await assert.rejects(object.tryBatch((batch) => batch.requireEqual(numbered, { 1: 1 })), { name: "InvalidRequest", message: /must be stored as a string/ });
+});
+
+test("a batch sends one preview with the earlier writes to the compared CRDTs, and later calls wait", async (context) => {
+  const object = await objectOf("one preview");
+  const added = order("unseen"); // no test has read it in another form, so its addition needs no lookup
+  const calls = recordCalls(context, object);
+  const isApplied = object.tryBatch((batch) => {
+    const set = batch.delivery({ timeoutMs: 1_000 }).getORSet("s", Order);
+    batch.once("id", 60_000).requireAbsent(set);
+    void set.add(added);
+    void set.size();
+    void batch.getPNCounter("n").add(1);
+    batch.requireEqual(set, [added]).requireEqual(set, [added]);
+    void set.add(added);
+  });
+  await object.getPNCounter("later").add(1);
+  assert.ok(await isApplied);
+  assert.deepEqual(calls, [
+    "read: s addElement, s preview, s preview",
+    "write with delivery: miso:once:id onceTtlMs, s absent, s addElement, s read, n add, s equal, s equal, s addElement",
+    "later",
+  ]);
+});
+
+test("a failed preview fails its batch and the report, but never as unconfirmed", async (context) => {
+  const object = await objectOf("failed preview");
+  const { session } = directOf(object);
+  const refusal = { $case: "refusal", value: { reason: Refusal_Reason.UNRECOGNIZED, field: "", message: "lost", applied: true } } as const;
+  for (const kind of [refusal, { $case: "batch" as const, value: { results: [{ kind: refusal }], delivered: undefined } }]) {
+    const { mock } = context.mock.method(session, "ask", (...[question]: Parameters<typeof session.ask>) => question.response({ number: 1n, kind }));
+    const delivery = object.delivery({ timeoutMs: 1_000 });
+    await assert.rejects(delivery.batch((batch) => void batch.requireEqual(object.getLWWRegister("r", Order), A).getPNCounter("n").add(1)), { name: "Unavailable" });
+    await assert.rejects(delivery.report(), { name: "Unavailable" });
+    assert.equal(mock.callCount(), 1);
+    mock.restore();
+  }
+  assert.deepEqual(await object.list(), []);
+});
+
+test("plain and untyped values are compared without a preview, and a large set is refused after one", async (context) => {
   const object = await objectOf("reads");
   const [text, number, raw] = [object.getLWWRegister("t", z.string()), object.getORSet("n", z.number()), object.getLWWRegister<unknown>("r")];
   await Promise.all([text.assign("a"), number.add(1), raw.assign(A)]);
   const large = object.getGSet<unknown>("large");
   await Promise.all(Array.from({ length: 10_001 }, (_, i) => large.add(i)));
-  const calls = countCalls(context, object);
+  const calls = recordCalls(context, object);
   assert.ok(await object.tryBatch((batch) => batch.requireEqual(text, "a").requireEqual(number, [1]).requireEqual(raw, A)));
-  assert.equal(calls(), 0);
+  assert.deepEqual(calls.splice(0), ["write: t equal, n equal, r equal"]);
   await assert.rejects(object.batch((batch) => batch.requireEqual(object.getGSet("large", Order), [A])), { name: "LimitExceeded" });
-  assert.equal(calls(), 1);
+  assert.deepEqual(calls, ["read: large preview", "write: large equal"]);
 });
