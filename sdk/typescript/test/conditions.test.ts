@@ -51,7 +51,7 @@ function directOf(object: StatefulObject): Direct {
   return (object as unknown as { direct: Direct }).direct;
 }
 
-/** Returns a log of what the client sends from now on. A batch is listed with its operations, each as `name kind`. */
+/** Returns a log of the client's later requests. A batch is listed with its operations, each as `name kind`. */
 function recordCalls(context: TestContext, object: StatefulObject): string[] {
   const { session } = directOf(object);
   const [submit, ask] = [session.submit.bind(session), session.ask.bind(session)];

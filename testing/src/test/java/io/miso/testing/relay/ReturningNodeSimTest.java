@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the clients of a restarted node see until it knows who serves their function. */
+/** Calls on a restarted node that has not learnt the primary of their function yet. */
 final class ReturningNodeSimTest {
   /** {@link FailoverCluster#status} reports the first function in the order of names. */
   private static final String MANUAL = "tasks";
