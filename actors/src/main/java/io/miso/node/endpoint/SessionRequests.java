@@ -101,7 +101,10 @@ record SessionRequests(
         what -> new SessionFault(Kind.LIMIT, "the client " + what));
     HttpRequest limited = request.withEntity(HttpEntities.createChunked(
         request.entity().getContentType(),
-        request.entity().getDataBytes().map((ByteString bytes) -> checked(bytes, limit, fault))));
+        limit.failIfTruncated(request
+            .entity()
+            .getDataBytes()
+            .map((ByteString bytes) -> checked(bytes, limit, fault)))));
     Caller caller = calls.admitted(request);
     SessionService service = frames ->
         frames.via(new SessionStage(sessions, caller, fault, hello -> redirect(hello, caller)));

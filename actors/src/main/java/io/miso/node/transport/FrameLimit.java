@@ -1,5 +1,7 @@
 package io.miso.node.transport;
 
+import akka.stream.StreamTcpException;
+import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -17,6 +19,9 @@ public final class FrameLimit {
   private long bodyLeft;
   private int headerSeen;
   private long length;
+
+  /** False after a rejected frame, because its sender must still read the status. */
+  private volatile boolean isInsideFrame;
 
   /**
    * Creates the check for one stream.
@@ -37,6 +42,7 @@ public final class FrameLimit {
    * @throws RuntimeException if they start a frame that is too large or compressed
    */
   public ByteString checked(ByteString bytes) {
+    isInsideFrame = false;
     int at = 0;
     while (at < bytes.length()) {
       if (bodyLeft > 0) {
@@ -47,7 +53,18 @@ public final class FrameLimit {
         header(bytes.apply(at++) & 0xff);
       }
     }
+    isInsideFrame = bodyLeft > 0 || headerSeen > 0;
     return bytes;
+  }
+
+  /**
+   * Fails the checked bytes if they end inside a frame, as they do if the sender cancels its call. Akka gRPC would log a stack trace for such an end, but logs nothing for a failure.
+   */
+  public <M> Source<ByteString, M> failIfTruncated(Source<ByteString, M> checked) {
+    return checked.concatLazy(Source.lazySource(() -> isInsideFrame
+        ? Source.<ByteString>failed(
+            new StreamTcpException("the stream ended in the middle of a frame"))
+        : Source.<ByteString>empty()));
   }
 
   private void header(int octet) {

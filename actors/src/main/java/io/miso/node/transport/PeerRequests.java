@@ -88,7 +88,8 @@ public final class PeerRequests implements Function<HttpRequest, CompletionStage
         what -> new CompletionException(new PeerFaultException(what)));
     return request.withEntity(HttpEntities.createChunked(
         request.entity().getContentType(),
-        request.entity().getDataBytes().map((ByteString bytes) -> limit.checked(bytes))));
+        limit.failIfTruncated(
+            request.entity().getDataBytes().map((ByteString bytes) -> limit.checked(bytes)))));
   }
 
   private static String text(RemoteAddress address) {

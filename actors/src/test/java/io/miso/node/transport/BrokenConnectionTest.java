@@ -7,9 +7,15 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.http.javadsl.Http;
 import akka.http.javadsl.ServerBinding;
+import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpRequest;
 import akka.stream.Materializer;
+import akka.stream.javadsl.Source;
+import akka.util.ByteString;
 import com.typesafe.config.ConfigFactory;
 import io.miso.grpc.replication.v1.PeerFrame;
+import io.miso.grpc.replication.v1.ReplicationService;
 import io.miso.node.TestNodes;
 import io.miso.node.replication.stream.PeerStream;
 import io.miso.node.replication.stream.StreamHandler;
@@ -73,6 +79,24 @@ final class BrokenConnectionTest {
       assertThat(dialled.closed.get(AT_ONCE_S, TimeUnit.SECONDS)).isNotNull();
       assertThat(accepted.closed.get(AT_ONCE_S, TimeUnit.SECONDS)).isNotNull();
     }
+  }
+
+  @ParameterizedTest(name = "after {0} bytes")
+  @ValueSource(ints = {0, 2, 6})
+  void callThatEndsInsideAFrame_failsBeforeTheParserLogsAnError(int bytes) throws Exception {
+    accepting.acceptWith(stream -> accepted);
+    HttpRequest request = HttpRequest.POST("/" + ReplicationService.name + "/Exchange")
+        .withEntity(HttpEntities.createChunked(
+            ContentTypes.APPLICATION_GRPC_PROTO,
+            Source.single(ByteString.fromInts(0, 0, 0, 0, 9, 1).take(bytes))));
+
+    var unused = new PeerRequests(accepting, STREAMS, 1 << 20, new LimitCounts()).apply(request);
+
+    assertThat(accepted.closed.get(20, TimeUnit.SECONDS))
+        .isEqualTo(
+            bytes == 0
+                ? "null"
+                : "akka.stream.StreamTcpException: the stream ended in the middle of a frame");
   }
 
   /** One end of a stream. */
