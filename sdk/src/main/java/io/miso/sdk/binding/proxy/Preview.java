@@ -22,6 +22,9 @@ final class Preview {
   /** Returns the value to expect, given the stored one. */
   interface Translation extends Function<OpResult, Element> {}
 
+  /** A comparison, with its index in the batch and in the preview. */
+  private record Comparison(int inBatch, int inPreview, Translation translation) {}
+
   private Preview() {}
 
   /**
@@ -39,11 +42,12 @@ final class Preview {
         .keySet()
         .forEach(i -> lastCompared.merge(parts.get(i).crdt().name(), i, Math::max));
     List<Binding.Part> previewed = new ArrayList<>();
-    Map<Integer, Integer> positions = new HashMap<>();
+    List<Comparison> comparisons = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
       Binding.Part part = parts.get(i);
-      if (translations.containsKey(i)) {
-        positions.put(i, previewed.size());
+      Translation translation = translations.get(i);
+      if (translation != null) {
+        comparisons.add(new Comparison(i, previewed.size(), translation));
         previewed.add(requiring(part, new Condition.Preview(pathOf(part))));
       } else if (isWrite(part.op()) && i < lastCompared.getOrDefault(part.crdt().name(), -1)) {
         previewed.add(part);
@@ -51,11 +55,13 @@ final class Preview {
     }
     return binding.batch(objectId, previewed).exceptionally(Preview::unsent).thenApply(results -> {
       List<Binding.Part> translated = new ArrayList<>(parts);
-      positions.forEach((i, position) -> {
-        Element expected = translations.get(i).apply(results.get(position).told());
+      for (Comparison each : comparisons) {
+        Binding.Part part = parts.get(each.inBatch());
+        Element expected =
+            each.translation().apply(results.get(each.inPreview()).told());
         translated.set(
-            i, requiring(parts.get(i), new Condition.Equal(pathOf(parts.get(i)), expected)));
-      });
+            each.inBatch(), requiring(part, new Condition.Equal(pathOf(part), expected)));
+      }
       return translated;
     });
   }
